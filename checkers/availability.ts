@@ -1,10 +1,10 @@
 /** Measures the longest time without a successful operation, before and after the final healing. */
 
 import { healingOf } from '../src/history/nemesis-record.ts';
-import { outcomes } from '../src/history/columns.ts';
 import type { CompactHistory } from '../src/history/compact-history.ts';
 import type { Operation } from '../src/history/operation.ts';
 import { duration } from '../src/history/format.ts';
+import { gapsIn } from './outages.ts';
 import { untested } from './service.ts';
 import { passOn, readsCompact, type Checker, type Verdict } from './verdict.ts';
 
@@ -84,32 +84,27 @@ function recovery(history: CompactHistory, background: readonly string[]): Avail
 
 /** Finds the longest interval without an `ok` between two operations, by default the first and the last of the clients. */
 function scan(history: CompactHistory, background: readonly string[], from?: Operation, to?: Operation) {
-  const { f, names, outcome, invoked, invokedAt, completedAt } = history.callColumns();
-  const isBackground = names.map((name) => background.includes(name));
-  let [startIndex, startTime, lastIndex] = [from?.index ?? -1, from?.time ?? 0, -1];
-  let longest = null as Outage | null;
+  const { f, names, invoked, invokedAt } = history.callColumns();
+  const counts = (name: number): boolean => !background.includes(names[name] as string);
+  const row = f.findIndex(counts);
+  const start = from ?? { index: invoked[row] ?? history.length, time: invokedAt[row] ?? 0 };
+  const end = to ?? { index: history.length, time: Infinity };
+  let longest: Outage | null = null;
   let firstOkNs: number | undefined;
-  let wasTried = false;
-  const end = (endIndex: number, endTime: number): void => {
-    const ms = (endTime - startTime) / 1e6;
-    if (startIndex >= 0 && endIndex > startIndex && ms > (longest?.ms ?? -1))
-      longest = { ms, startTime, endTime, startIndex, endIndex };
-    startIndex = endIndex;
-    startTime = endTime;
-  };
-  for (let index = startIndex + 1; index < (to?.index ?? history.length); index++) {
-    const row = history.rowAt(index);
-    if (row < 0 || isBackground[f[row] as number] === true) continue;
-    lastIndex = index;
-    if (startIndex < 0) end(index, invokedAt[row] as number);
-    if (invoked[row] === index) wasTried = true;
-    else if (outcome[row] === outcomes.ok) {
-      firstOkNs ??= completedAt[row];
-      end(index, completedAt[row] as number);
-    }
+  for (const gap of gapsIn(history, [start, end], { background })) {
+    const isLast = gap.to === end;
+    if (!isLast) firstOkNs ??= gap.to.time;
+    // A fault may outlast the clients. If their last operation succeeded, nothing shows an outage after it.
+    const until = !isLast ? gap.to : gap.lastIndex < 0 ? undefined : (to ?? history.at(gap.lastIndex));
+    const ms = ((until?.time ?? -Infinity) - gap.from.time) / 1e6;
+    if (until !== undefined && ms > (longest?.ms ?? -1))
+      longest = {
+        ms,
+        startTime: gap.from.time,
+        endTime: until.time,
+        startIndex: gap.from.index,
+        endIndex: until.index,
+      };
   }
-  const last = lastIndex < 0 ? undefined : history.at(lastIndex);
-  // A fault may outlast the clients. If their last operation succeeded, nothing shows an outage after it.
-  if (last !== undefined && last.type !== 'ok') end((to ?? last).index, (to ?? last).time);
-  return { longest, firstOkNs, wasTried };
+  return { longest, firstOkNs, wasTried: (invoked[f.findLastIndex(counts)] ?? -1) > start.index };
 }

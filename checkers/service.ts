@@ -4,9 +4,9 @@
  */
 
 import { nemesisRecord, nodesHit, type RecordedFault } from '../src/history/nemesis-record.ts';
-import { outcomes } from '../src/history/columns.ts';
 import { compactOf, type AnyHistory, type CompactHistory } from '../src/history/compact-history.ts';
 import { duration } from '../src/history/format.ts';
+import { boundsOf, gapsIn } from './outages.ts';
 import type { Verdict } from './verdict.ts';
 
 /** A time interval, in ns since the test started. */
@@ -112,26 +112,11 @@ function outagesIn(
   background: readonly string[],
   leastNs = briefNs,
 ) {
-  const { f, names, outcome, invoked, completedAt } = history.callColumns();
-  const isBackground = names.map((name) => background.includes(name));
-  const outages: (Stretch & { readonly refusedNs: number })[] = [];
-  let servedNs = fromNs;
-  let refusedNs: number | null = null;
-  const end = (time: number): void => {
-    if (refusedNs !== null && time - servedNs >= leastNs) outages.push({ fromNs: servedNs, refusedNs, toNs: time });
-    refusedNs = null;
-    servedNs = time;
-  };
-  for (let index = 0; index < history.length; index++) {
-    const row = history.rowAt(index);
-    if (row < 0 || invoked[row] === index || isBackground[f[row] as number] === true) continue;
-    const time = completedAt[row] as number;
-    if (time >= toNs) break;
-    if (time < fromNs) continue;
-    // A compare-and-set that found another value was served, too.
-    if (outcome[row] === outcomes.ok || outcome[row] === outcomes.mismatch) end(time);
-    else refusedNs ??= time;
-  }
-  end(toNs);
-  return outages;
+  return gapsIn(history, boundsOf(history, fromNs, toNs), { background, acceptsRefusals: true })
+    .flatMap(({ from, to, failedNs }) =>
+      failedNs !== null && to.time - from.time >= leastNs
+        ? [{ fromNs: from.time, refusedNs: failedNs, toNs: to.time }]
+        : [],
+    )
+    .toArray();
 }

@@ -1,29 +1,23 @@
 /** Relates outages to faults: when an outage began, and which faults only met an outage and so tested nothing. */
 
 import type { Verdict } from '../../../../checkers/verdict.ts';
-import { firstWhere } from '../../../core/arrays.ts';
-import type { Operation } from '../../../history/operation.ts';
 import { commonKey, type ServiceTable } from './table.ts';
+import { boundsOf, gapsIn } from '../../../../checkers/outages.ts';
+import type { CompactHistory } from '../../../history/compact-history.ts';
 
 /** An outage must have lasted this long when the fault begins. */
 const leadMs = 3000;
 
 /** Whether no call has succeeded from shortly before `fromNs` until `toNs`, although clients tried. */
 export function isOutage(
-  history: Pick<Operation[], 'at' | 'length'>,
+  history: CompactHistory,
   background: readonly string[],
   fromNs: number,
   toNs: number,
 ): boolean {
-  const indexAt = (ns: number): number => firstWhere(0, history.length, (i) => (history.at(i)?.time ?? 0) >= ns);
-  let wasTried = false;
-  for (let i = indexAt(fromNs - leadMs * 1e6), end = indexAt(toNs); i < end; i++) {
-    const { process, f, type } = history.at(i) as Operation;
-    if (process === 'nemesis' || background.includes(f)) continue;
-    if (type === 'ok') return false;
-    wasTried = true;
-  }
-  return wasTried && fromNs >= leadMs * 1e6;
+  const bounds = boundsOf(history, fromNs - leadMs * 1e6, toNs);
+  const [gap] = gapsIn(history, bounds, { background });
+  return fromNs >= leadMs * 1e6 && gap?.to === bounds[1] && gap.lastIndex >= 0;
 }
 
 /** Empty unless updates have been failing for a while. */

@@ -16,6 +16,7 @@ import { markAsUsers } from '../../../../src/workloads/declared.ts';
 import type { Script as ClusterScript } from '../../scripted-cluster.ts';
 import { inRun, recordCall, recordFaults } from '../../scripts.ts';
 import { nodes, scripted, type Script } from './scripted.ts';
+import { compactOf } from '../../../../src/history/compact-history.ts';
 
 describe('a fault from 5 s to 6 s', () => {
   it.each([
@@ -26,11 +27,12 @@ describe('a fault from 5 s to 6 s', () => {
     ['3 fail, 4 ok heartbeat', true],
     ['3 fail heartbeat', false],
   ])('has met only an outage if clients tried in vain since 3 s before: %s', (calls, expected) => {
-    const history = calls.split(', ').map((call) => {
+    const history = calls.split(', ').flatMap((call, i) => {
       const [s, type, f = 'write'] = call.split(' ');
-      return { time: Number(s) * 1e9, type, f, process: 0 } as Operation;
+      const common = { time: Number(s) * 1e9, f, process: 0, value: null };
+      return ['invoke', type].map((type, k) => ({ ...common, type, index: 2 * i + k }) as Operation);
     });
-    expect(isOutage(history, ['heartbeat'], 5e9, 6e9)).toBe(expected);
+    expect(isOutage(compactOf(history), ['heartbeat'], 5e9, 6e9)).toBe(expected);
   });
 
   it('has met none in a run of trials, whose calls are rare', async () => {
