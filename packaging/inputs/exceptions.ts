@@ -29,7 +29,7 @@ export const typeSchemas: Readonly<Record<string, Schema>> = {
   ReadonlyMap: 'map',
   Checker: { type: 'Checker' },
   FaultCommands: { type: 'FaultAction' },
-  // The readers check histories, `prepareModel` models, and `lift` and the interpreter what generators yield.
+  // The readers check histories, `prepareModel` models, and `lift` and `Clients` what generators yield.
   ...each(['History', 'HistoryColumns', 'CompactHistory', 'AnyHistory', 'Chunks'], 'any'),
   ...each(['Model', 'OwnModel', 'GeneratorLike', 'Step', 'Iterable'], 'any'),
   ReadRecord: { returns: 'any' },

@@ -47,7 +47,34 @@ it('a plan of version 10 loses only what every run has now', () => {
       portable: true,
       course: { ...course, pairsDifferentKeys: true, hasFinalConflicts: true },
     }),
-  ).toEqual({ ...stored, version: currentPlanVersion, rules: rulesWith('final-state'), course });
+  ).toEqual({
+    ...stored,
+    version: currentPlanVersion,
+    rules: rulesWith('final-state'),
+    course: { ...course, nemesis: 'timed' },
+  });
+});
+
+const fault = { id: 0, kind: 'kill', plan: { shape: 'one' }, atMs: 0, forMs: 1 };
+const trials = { count: 1, violations: 1, moves: [], faults: {} };
+
+it.each([
+  ['timed', { schedule: [fault] }],
+  ['script', { schedule: [{ ...fault, step: { script: 'mine', round: 0, order: [0, 1] } }] }],
+  ['scenarios', { schedule: [fault], reactive: { untilMs: 9 } }],
+  ['trials', { trials }],
+])('an earlier schedule says that its faults are chosen by "%s"', (nemesis, fields) => {
+  expect(read({ version: 5, course: { ...drawn, ...fields } }).course).toMatchObject({ nemesis, ...fields });
+});
+
+it.each([
+  [{}, '"nemesis" should be'],
+  [{ nemesis: 'timed', trials }, '"trials" should be absent with this "nemesis"'],
+  [{ nemesis: 'scenarios', reactive: { untilMs: 9 } }, '"scenarios" should be'],
+  [{ nemesis: 'trials' }, '"trials" should be'],
+])('a current schedule must have the fields of its nemesis, and no others: %j', (fields, message) => {
+  const plan = { version: currentPlanVersion, rules: rulesWith(), course: { ...drawn, ...fields } };
+  expect(() => read(plan)).toThrow(message);
 });
 
 it('a converted plan is read again as it is', () => {
@@ -93,6 +120,7 @@ it('a step of version 10 still aims at a follower', () => {
   const schedule = [{ ...fault, step: { ...step, isAtFollower: true } }];
   expect(read({ version: 10, rules: rulesWith(), course: { ...test, schedule } }).course).toEqual({
     ...test,
+    nemesis: 'script',
     schedule: [{ ...fault, step: { ...step, at: 'follower' } }],
   });
 });
