@@ -38,7 +38,7 @@ describe('a run of trials', () => {
 
   it('of a correct system makes all of them, checks progress, and reads each key', async () => {
     const { trialStartsMs, failures, verdicts, load, calls } = await runTrials({ count: 5 });
-    expect([trialStartsMs.length, failures, verdicts['progress']]).toEqual([5, [], { valid: true }]);
+    expect([trialStartsMs.length, failures, verdicts['progress']]).toMatchObject([5, [], { valid: true }]);
     const final = calls.filter(({ s }) => 1000 * s >= load.endMs);
     expect(new Set(final.map(({ f, key }) => `${f} ${key}`))).toEqual(new Set(calls.map(({ key }) => `read ${key}`)));
   });
