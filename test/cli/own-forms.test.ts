@@ -116,7 +116,7 @@ test('a verdict on almost no successful operations has a warning', async () => {
 describe.each([[[]], [['--consistency', 'linearizable']]])('with %j, a model in a module', (more) => {
   const check = (name: string, reading?: string) => {
     const model = file(
-      `${name}-${reading === undefined ? name === 'tryLock' : reading}.mjs`,
+      `${name}-${reading ?? name === 'tryLock'}.mjs`,
       `export default { init: false, reading: ${JSON.stringify(reading)}, step: (isHeld, { f, output }) => f !== '${name}' ? isHeld : output !== isHeld || Symbol.for('clew.impossible') };`,
     );
     const history = file('locks.csv', 'op,result,start,end\ntryLock,true,0,1\ntryLock,true,2,3\n');
