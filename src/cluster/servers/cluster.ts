@@ -346,8 +346,7 @@ function servers(
       watched = watch(started, own, called(), system.invariant !== undefined, statusMs);
     },
     ...life,
-    faults: (control) =>
-      damage.faults(disks.faults(clients.use.disks.faults(exceptRelays(system, control))), life.faults),
+    faults: (all) => damage.faults(disks.faults(clients.use.disks.faults(exceptRelays(system, all))), life.faults),
     mayExit: (node) => disks.isFailing(node) || damage.mayExit(node),
     // Don't wait for the server: it may be unable to serve without its peers.
     answers: () => Promise.resolve(null),

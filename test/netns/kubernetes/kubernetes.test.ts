@@ -104,15 +104,24 @@ describe.concurrent('on pods', () => {
     expect(evidence().slice(0, 2)).toEqual([unknown, unknown]);
   });
 
-  it("on arm64, silent servers count as cut, a Service's clients are spared, and api-server cuts the server's own address", async () => {
+  it("on arm64, silent servers count as cut, and api-server cuts the server's own address", async () => {
     const setup = { architecture: 'arm64', env: { KUBERNETES_SERVICE_HOST: 'api.test', LEASE: 'default' } };
     const steps = [cut, { start: 'api-server:one', forS: 1 }];
-    const { exitCode, output, events, history, effects } = await test(setup, steps, throughService, '--time-limit=6');
+    const { exitCode, output, events, effects } = await test(setup, steps, throughService, '--time-limit=6');
     expect(exitCode, output).toBe(0);
     expect(effects()).toEqual(observed);
     expect(events).toContain('lost the lease');
-    const calls = history().filter(({ f, type }) => ['read', 'write'].includes(f) && type !== 'invoke');
-    expect(new Set(calls.map(({ type }) => type))).toEqual(new Set(['ok']));
+  });
+
+  it('no call through a Service waits for the end of a cut', exhaustive, async () => {
+    const { exitCode, output, history } = await test({}, [{ ...cut, forS: 8 }], throughService, '--time-limit=16');
+    expect(exitCode, output).toBe(0);
+    const all = history();
+    const [start, stop] = ['start', 'stop'].map((verb) => all.findIndex(({ f }) => f === `${verb}-${cut.start}`));
+    const calls = all.slice(start, stop).filter(({ f }) => ['read', 'write'].includes(f));
+    const count = (wanted: string): number => calls.filter(({ type }) => type === wanted).length;
+    expect(count('ok')).toBeGreaterThan(100);
+    expect(count('invoke') - count('ok')).toBeLessThan(3);
   });
 
   it('an agent finds the processor for a user who may not read the machines', exhaustive, async () => {
