@@ -35,7 +35,7 @@ describe('contention', () => {
     const { outcome } = await runDefinition(define('append'), brief);
     expect(outcome.verdicts['contention']?.summary).toMatch(/^\d\d of \d+ acknowledged updates overlapped/);
     const alone = await runDefinition(define('append', '', 'equal'), { ...brief, concurrency: 1 });
-    expect(alone).toMatchObject({ verdict: 'valid', notChecked: ['checker contention'] });
+    expect(alone).toMatchObject({ verdict: 'unknown', notChecked: ['checker contention', 'node n2', 'node n3'] });
   });
 
   it('includes updates of different keys at a primary', async () => {
@@ -124,7 +124,7 @@ describe('a declaration', () => {
   it.each([
     ['server.log', { verdict: 'invalid' }],
     ['/nodes/*/*.log', { verdict: 'invalid' }],
-    ['other.log', { verdict: 'valid', notChecked: ['claim logFiles'] }],
+    ['other.log', { verdict: 'unknown', notChecked: ['claim logFiles'] }],
   ])('of the log file %s is searched in the simulator', async (file, expected) => {
     const system = define('echo', `forbiddenLogs: [/started/], logFiles: ['${file}']`);
     expect(await runDefinition(system, { ...brief, rate: 10 })).toMatchObject(expected);

@@ -35,7 +35,11 @@ async function verdictOf(definition: string, follower: string, claims = claimed)
 describe('a server', () => {
   it.each(['byReads', 'byDigest', 'byStatus', 'withMembers'])('may have a slow follower: %s', async (definition) => {
     const summary = 'n1, n2, n3 caught up and agreed after healing.';
-    expect(await verdictOf(definition, 'slow')).toEqual({ valid: true, summary });
+    expect(await verdictOf(definition, 'slow')).toEqual({
+      valid: true,
+      passEvidence: { count: 3, unit: 'replica' },
+      summary,
+    });
   });
 
   it.each([
