@@ -62,26 +62,31 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
     const times = { tookMs: run.cluster.clock.now() - beganMs, defaultMs: run.timeouts.replicasMs };
     run.watchers.service.slow.add({ field: 'settlesWithinS', what: 'The replicas differed', ...times });
   }
-  const { digestSamples } = run.watchers;
-  if (digestSamples?.changes.isConstant === true)
-    return digestSamples.updates() === 0
-      ? notApplicable('the workload has stored no data')
-      : notChecked(`${constantDigest.problem}: ${constantDigest.advice}`);
   const agreeing = nodes.filter((node) => compared.has(node));
   if (agreeing.length > 0)
-    return {
-      ...passOn(agreeing.length, 'replica'),
+    return withConstantDigest(run, {
+      // Replicas that nobody has called agree anyway.
+      ...passOn(run.history.callCount === 0 ? 0 : agreeing.length, 'replica'),
       summary: agreeing.some((node) => run.watchers.downtimeReads.isServedElsewhere(node) === true)
         ? `The clients of ${agreeing.join(', ')} read the same values after healing.`
         : `${agreeing.join(', ')} caught up and agreed after healing.`,
       ...aboutOmitted(run, omitted),
-    };
+    });
   if (system.replicaDigest !== undefined)
     return notChecked('"replicaDigest" returned a value for no two nodes of a role or shard');
   const remedy = run.supports.runPrograms
     ? 'add "replicaDigest" to the definition, or a method "final" that reads a node\'s own copy'
     : 'report the probe "applied"';
   return notChecked(`the replicas could not be compared: ${remedy}`);
+}
+
+/** Lists the claim as not checked if updates have not changed the digest. What the comparison has found besides stays. */
+function withConstantDigest({ watchers: { digestSamples }, underTest }: Run, verdict: Verdict): Verdict {
+  if (digestSamples?.changes.isConstant !== true || digestSamples.updates() === 0) return verdict;
+  const reason = `${constantDigest.problem}: ${constantDigest.advice}`;
+  const subject = { kind: 'claim', name: claim, isRequired: isClaimed(underTest.system, claim) } as const;
+  const checks = [...(verdict.checks ?? []), { ...subject, status: 'not-checked', reason } as const];
+  return { ...verdict, summary: 'The digests were equal, but never changed.', checks };
 }
 
 function untilSameMembers(run: Run, nodes: readonly NodeId[]) {
