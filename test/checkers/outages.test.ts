@@ -11,9 +11,9 @@ const results = [
   { type: 'info', error: 'timeout' },
 ] as const;
 
-it('the checkers of a history find the outages that the table of a run has followed', () => {
+it('the checkers of a history find the outages that the table of a run has followed', async () => {
   const calls = fc.array(fc.tuple(fc.constantFrom('cas', 'heartbeat'), fc.constantFrom(...results)));
-  fc.assert(
+  await fc.assert(
     fc.property(calls, (made) => {
       const background = ['heartbeat'];
       const table = new ServiceTable({ workload: { background }, isUpdate: () => true });

@@ -118,7 +118,7 @@ export class Clients implements ClientControl {
 
   /** The same for a source that can be followed again. Once `isOver` holds, it resolves without waiting for calls in flight. */
   async follow(source: Source, isOver?: () => boolean): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>();
+    const { promise, resolve } = Promise.withResolvers<undefined>();
     const { clock } = this.#options;
     let cancelPoll: (() => void) | undefined;
     const poll = (): void => {
@@ -128,7 +128,7 @@ export class Clients implements ClientControl {
     const finish = (): void => {
       this.#followed.delete(followed);
       cancelPoll?.();
-      resolve();
+      resolve(undefined);
     };
     const followed: Followed = { source, isOver, finish, pauses: 0, stalledSinceNs: null };
     this.#followed.add(followed);
@@ -187,14 +187,14 @@ export class Clients implements ClientControl {
 
   /** Resolves to undefined if the run ends before `work` does. */
   async unlessEnded<Result>(work: Promise<Result>): Promise<Result | undefined> {
-    let isSettled = false;
+    const state = { isSettled: false };
     const onSettled = (): void => {
-      isSettled = true;
+      state.isSettled = true;
       this.wake();
     };
     work.then(onSettled, onSettled);
-    await this.until(() => isSettled);
-    return isSettled ? work : undefined;
+    await this.until(() => state.isSettled);
+    return state.isSettled ? work : undefined;
   }
 
   hasEnded(): boolean {
