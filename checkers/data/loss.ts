@@ -23,6 +23,8 @@ export interface Loss {
   readonly acknowledged: number;
   /** So many others may be lost too, since no final read covers them. Absent: none. */
   readonly unread?: number;
+  /** The nodes that had acknowledged the missing writes, the one with the most first. Absent if the history names none. */
+  readonly nodes?: readonly string[];
   /** A stored verdict may lack it. */
   readonly when?: LossTimes;
 }
@@ -90,7 +92,13 @@ export function lossEvidence(all: readonly Writes[], history: AnyHistory): { rea
   };
   const span = { firstNs: missing[0] ?? 0, lastNs: missing.at(-1) ?? 0 };
   const when = { ...span, windowNs, acknowledged: counted(acknowledged), missing: counted(missing) };
-  const loss = { lost, acknowledged: acknowledged.length, when };
+  const ackedBy = keys.flatMap((writes) =>
+    writes.missing.flatMap((one) => one.completion?.node ?? one.invocation.node ?? []),
+  );
+  const nodes = [...Map.groupBy(ackedBy, (node) => node)]
+    .sort((a, b) => b[1].length - a[1].length)
+    .map(([node]) => node);
+  const loss = { lost, acknowledged: acknowledged.length, ...(nodes.length > 0 && { nodes }), when };
   const unread = keys.flatMap((writes) => writes.unread?.map(timeOf) ?? []);
   return {
     loss: unread.length === 0 ? loss : { ...loss, unread: unread.length, when: { ...when, unread: counted(unread) } },

@@ -41,6 +41,7 @@ import {
   type Id,
 } from './data-checker.ts';
 import type { Writes } from './loss.ts';
+import { standbysAtEnd } from './standbys.ts';
 import * as shape from '../shapes.ts';
 
 interface Update {
@@ -203,13 +204,6 @@ function wrongValues({ appends, writes, reads, isErased }: KeyHistory): readonly
     );
 }
 
-/** The nodes that have refused updates, and never served any call. No client could read what only they have. */
-const standbysIn = (operations: readonly Pair[]): readonly string[] =>
-  [...Map.groupBy(operations, homeOf)].flatMap(([node, calls]) => {
-    const refused = calls.some(isOk) ? [] : [...byKey(calls.filter(hasFailed)).values()];
-    return refused.some(({ appends, writes }) => appends.length + writes.length > 0) ? node : [];
-  });
-
 type Counted = 'acknowledged' | 'missing' | 'replaced' | 'read' | 'unread' | 'differing';
 
 const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
@@ -221,18 +215,21 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
   shapes: {
     txn: { argument: shape.anything, result: shape.described('its micro-operations', shape.list(shape.list())) },
   },
-  examine(operations, { mayLose }) {
+  examine(operations, { mayLose }, _healthyFromNs, history) {
     const nodes = new Set(
       operations
         .filter(({ invocation, completion }) => (invocation.node ?? completion?.node) !== undefined)
         .map(homeOf),
     );
-    for (const standby of standbysIn(operations)) nodes.delete(standby);
+    const keys = byKey(operations);
+    const updated = new Set(keys.values().flatMap(({ appends, writes }) => [...appends, ...writes].map(pairOf)));
+    const calls = operations.filter((call) => updated.has(call));
+    for (const standby of standbysAtEnd(operations, calls, history)) nodes.delete(standby);
     const findings: Finding[] = [];
     const counts = { acknowledged: 0, missing: 0, replaced: 0, read: 0, unread: 0, differing: 0 };
     const writes = { acknowledged: [] as Pair[], missing: [] as Pair[], unread: [] as Pair[] };
     let doubt: string | null = null;
-    for (const [name, key] of byKey(operations)) {
+    for (const [name, key] of keys) {
       const where = name === '' ? '' : `${name}: `;
       const acknowledged = [...key.appends, ...key.writes].map(pairOf).filter(isOk);
       for (const write of acknowledged) writes.acknowledged.push(write);

@@ -5,6 +5,7 @@ import { cycleOf, type FindingArrow } from '../../checkers/finding.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
 import { fieldsOf, listOf, type Fields } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
+import { listed } from '../../src/history/format.ts';
 import { count, moment, number, shorten } from '../format/values.ts';
 import { findingsIn, quotedFinding } from './evidence.ts';
 
@@ -42,10 +43,19 @@ function timesIn({ firstNs, lastNs, windowNs, ...lists }: Fields): LossTimes | n
 }
 
 function lossIn(verdict: Verdict): readonly Loss[] {
-  const { lost, acknowledged, unread, when } = fieldsOf(fieldsIn(verdict)['loss']);
+  const { lost, acknowledged, unread, nodes, when } = fieldsOf(fieldsIn(verdict)['loss']);
   if (!isAmount(lost) || !isAmount(acknowledged)) return [];
   const times = timesIn(fieldsOf(when));
-  return [{ lost, acknowledged, ...(isAmount(unread) && { unread }), ...(times === null ? {} : { when: times }) }];
+  const names = listOf(nodes).flatMap((node) => (typeof node === 'string' ? shorten(node, nameMax) : []));
+  return [
+    {
+      lost,
+      acknowledged,
+      ...(isAmount(unread) && { unread }),
+      ...(names.length > 0 && { nodes: names }),
+      ...(times === null ? {} : { when: times }),
+    },
+  ];
 }
 
 const anomaliesMax = 30;
@@ -71,27 +81,32 @@ export function leadOf(verdicts: readonly Verdict[]): Lead {
   const failed = verdicts.filter(({ valid }) => valid === false);
   const quoted = quotedFinding(failed);
   return {
-    loss: failed.flatMap(lossIn)[0] ?? null,
+    // A checker may have seen only a part of the loss.
+    loss: failed.flatMap(lossIn).sort((a, b) => b.lost - a.lost)[0] ?? null,
     anomalies: failed.map(anomaliesIn).find((found) => found.length > 0) ?? [],
     cycle: quoted === null ? null : cycleOf(quoted),
   };
 }
 
-function describeLoss({ lost, acknowledged, unread = 0, when }: Loss, hasTimes: boolean): string {
+/** More nodes than a cluster has primaries in one run point to no node. */
+const nodesMax = 3;
+
+function describeLoss({ lost, acknowledged, unread = 0, nodes = [], when }: Loss, hasTimes: boolean): string {
   const sentence = `${number(lost)} of ${count(acknowledged, 'acknowledged write')} ${lost === 1 ? 'was' : 'were'} lost`;
   const open = unread === 0 ? '' : ` ${number(unread)} more had no final read.`;
-  if (when === undefined || !hasTimes) return `${sentence}.${open}`;
+  const where = nodes.length === 0 || nodes.length > nodesMax ? '' : ` to ${listed(nodes)}`;
+  if (when === undefined || !hasTimes) return `${sentence}${where && `, written${where}`}.${open}`;
   const [first, last] = [moment(when.firstNs, 1e8), moment(when.lastNs, 1e8)];
-  return `${sentence}, written ${first === last ? `at ${first}` : `between ${first} and ${last}`}.${open}`;
+  return `${sentence}, written${where} ${first === last ? `at ${first}` : `between ${first} and ${last}`}.${open}`;
 }
 
 function describeAnomalies(anomalies: readonly Anomaly[]): string {
-  const listed = (isAllowed: boolean): string =>
+  const named = (isAllowed: boolean): string =>
     anomalies
       .filter((anomaly) => anomaly.isAllowed === isAllowed)
       .map(({ name, count: times }) => (times === null ? name : `${name} (${number(times)})`))
       .join(', ');
-  const [forbidden, allowed] = [listed(false), listed(true)];
+  const [forbidden, allowed] = [named(false), named(true)];
   const parts = [
     ...(forbidden === '' ? [] : [forbidden]),
     ...(allowed === '' ? [] : [`allowed at this level: ${allowed}`]),
@@ -99,7 +114,7 @@ function describeAnomalies(anomalies: readonly Anomaly[]): string {
   return `Anomalies: ${parts.join('; ')}.`;
 }
 
-/** `55 of 420 acknowledged writes were lost, written between 8.1 s and 12.4 s.`, `Anomalies: G-single (3).` */
+/** `55 of 420 acknowledged writes were lost, written to n1 between 8.1 s and 12.4 s.`, `Anomalies: G-single (3).` */
 export const leadSentences = ({ loss, anomalies }: Lead, hasTimes = true): readonly string[] => [
   ...(loss === null ? [] : [describeLoss(loss, hasTimes)]),
   ...(anomalies.length === 0 ? [] : [describeAnomalies(anomalies)]),

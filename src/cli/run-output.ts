@@ -21,6 +21,7 @@ import { onStderr } from './live-line.ts';
 import { runProgress } from './run-progress.ts';
 import { columnsOf, isBrief as fitsScreen, screenText, wrapped, type Verbosity } from './screen.ts';
 import { joinLines, stderr, stdout } from './terminal.ts';
+import type { Loss } from '../../checkers/data/loss.ts';
 
 interface Output<T> {
   /** Print one JSON document instead of text. */
@@ -170,6 +171,11 @@ export interface RunJson {
   readonly valid: Valid | null;
   /** Why the verdict is not `true`; null where it is. */
   readonly reason: string | null;
+  /** The acknowledged writes that are gone. Absent if none is. Times are in seconds since the test started. */
+  readonly loss?: Pick<Loss, 'lost' | 'acknowledged' | 'unread' | 'nodes'> & {
+    readonly fromS?: number;
+    readonly toS?: number;
+  };
   /** Counts of lost writes and of anomalies, and caveats, such as nodes that were down for long. Empty for most runs. */
   readonly remarks: readonly string[];
   readonly directory: string;
@@ -180,6 +186,11 @@ export interface RunJson {
   /** The command line that repeats the run. */
   readonly command: string;
 }
+
+const lossJson = ({ when, ...counts }: Loss): NonNullable<RunJson['loss']> => ({
+  ...counts,
+  ...(when && { fromS: when.firstNs / 1e9, toS: when.lastNs / 1e9 }),
+});
 
 export async function runJson(data: ShownRun): Promise<RunJson> {
   const { directory, results, test } = data;
@@ -192,6 +203,7 @@ export async function runJson(data: ShownRun): Promise<RunJson> {
   return {
     valid: results?.valid ?? null,
     reason: results?.reason ?? null,
+    ...(lead.loss && { loss: lossJson(lead.loss) }),
     remarks: [...leadSentences(lead), ...remarks],
     directory: shortPath(directory),
     report: reportOf(data),
@@ -211,7 +223,7 @@ export interface ResultJson extends Partial<RunJson>, Pick<RunResult, 'unmatched
   readonly interrupted: boolean;
   /** The number of runs requested. `runs` has fewer if one of them ended the series. */
   readonly asked: number;
-  readonly runs: readonly (Omit<RunJson, 'report' | 'command' | 'remarks'> &
+  readonly runs: readonly (Omit<RunJson, 'report' | 'command' | 'loss' | 'remarks'> &
     Pick<RunSummary, 'failures' | 'checks'> & {
       /** Why the run broke; null where it did not. */
       readonly error: string | null;

@@ -227,9 +227,12 @@ export async function checkErrors(session: Session): Promise<Step> {
   const { f, type, error = '' } = pending.completion;
   if (type === 'info') return passed('errors', `"${f}" has an unknown outcome when its server dies during the call`);
   if (session.errors.has(error)) return skipped('errors', `the client had no connection to break: ${error}`);
+  // Only `sqlClient` records statements, and it knows whether it has sent the commit.
+  if (run.statements.has(pending.invocation.index))
+    return passed('errors', `"${f}" is refused when its server dies before the commit`);
   return warning('errors', `"${f}" threw Refused when its server hung for ${seconds(pendingMs)} and died: ${error}`, {
     field: `client.${f}`,
     advice:
-      'throw Refused only if the update was never sent, or was rejected. Otherwise rethrow the error, or tests raise false alarms',
+      'that is right only if the update, or the commit of its transaction, was never sent. Otherwise rethrow the error, or tests raise false alarms',
   });
 }

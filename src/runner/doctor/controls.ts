@@ -101,8 +101,15 @@ function verdictsOn({ requirements }: Run, operations: History): readonly (Verdi
   return [...checkers, ...model].map((checker) => ({ ...runChecker(checker, history), checker: checker.name }));
 }
 
-export const violationIn = (run: Run, history: History) =>
-  verdictsOn(run, history).find(({ valid }) => valid === false);
+/** The verdict that keeps a test of this history from passing. A checker that could not decide `before` either does not count. */
+export function objectionTo(run: Run, history: History, before: History = []): Verdict | undefined {
+  const verdicts = verdictsOn(run, history);
+  const violation = verdicts.find(({ valid }) => valid === false);
+  const open = verdicts.filter(({ valid }) => valid === 'unknown');
+  if (violation !== undefined || open.length === 0) return violation;
+  const undecided = before.length === 0 ? [] : verdictsOn(run, before).filter(({ valid }) => valid === 'unknown');
+  return open.find(({ checker }) => !undecided.some((one) => one.checker === checker));
+}
 
 export function checkHistory({ run, history }: Baseline): Step {
   const refused = runChecker(refusals(), history);
@@ -148,8 +155,8 @@ function requiresOwnWrites({ atLeast, alsoPromised }: Run['requirements']): bool
 
 const reasonMax = 100;
 
-const detected = (name: StepName, change: string, { reason = '' }: Verdict): Step =>
-  passed(name, `a test fails ${change}: ${shorten(reason, reasonMax)}`);
+const detected = (name: StepName, change: string, { valid, reason = '' }: Verdict): Step =>
+  passed(name, `a test ${valid === false ? 'fails' : 'is unknown'} ${change}: ${shorten(reason, reasonMax)}`);
 
 const strongerWorkload: Fix = {
   field: 'workloads',
@@ -176,10 +183,13 @@ export function droppedWrite({ run, history, finalIndex, unsent }: Baseline): St
       `only a server can acknowledge an update of the workload ${run.underTest.workload.name}${adviceOnSingleCalls(run)}`,
     );
   const change = 'when one update is acknowledged, but never sent';
+  let doubt: Verdict | undefined;
   for (const update of unsent) {
-    const violation = violationIn(run, withUnsentUpdate(history, finalIndex, update));
-    if (violation !== undefined) return detected('dropped-write', change, violation);
+    const objection = objectionTo(run, withUnsentUpdate(history, finalIndex, update), history);
+    if (objection?.valid === false) return detected('dropped-write', change, objection);
+    doubt ??= objection;
   }
+  if (doubt !== undefined) return detected('dropped-write', change, doubt);
   return undetectedLoss('dropped-write', change, run);
 }
 
@@ -192,7 +202,7 @@ export function staleRead({ run, history, reads }: Baseline): Step {
     );
   const { before, after } = reads;
   const change = "when one read returns the value from before its client's update";
-  const violation = violationIn(run, withResult(history, after, before.value));
+  const violation = objectionTo(run, withResult(history, after, before.value), history);
   if (violation !== undefined) return detected('stale-read', change, violation);
   const detail = `no checker fails ${change}`;
   if (requiresLinearizability(requirements) || requiresOwnWrites(requirements))
@@ -235,7 +245,7 @@ export async function wipedDisks({ run, history, finalIndex, reads }: Baseline, 
     time: one.time + endTime,
   }));
   const change = 'when all disks are empty before the final reads';
-  const violation = violationIn(run, [...earlier, ...later]);
+  const violation = objectionTo(run, [...earlier, ...later], history);
   if (violation !== undefined) return detected('wiped-disks', change, violation);
   if (reads !== null) {
     const again = await session.call(served.thread, reads.read);

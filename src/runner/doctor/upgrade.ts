@@ -5,7 +5,7 @@ import { roleOf } from '../../definitions/roles.ts';
 import { versionPhases } from '../../definitions/version-phases.ts';
 import { shutdownGraceMs, type NodeVersions, type Version } from '../../cluster/faults.ts';
 import { machinesOf } from '../../store/plan.ts';
-import { violationIn } from './controls.ts';
+import { objectionTo } from './controls.ts';
 import { startPatienceMs, patienceMs, untilServed } from './failovers.ts';
 import type { Session } from './session.ts';
 import { failed, passed, seconds, skipped, type Step } from './steps.ts';
@@ -58,8 +58,9 @@ async function changeAll(session: Session, nodes: readonly NodeId[], to: Version
   if (mayRead) {
     const unserved = await session.unservedDuring(() => session.finalReads());
     if (unserved !== null) return failure(unserved);
-    const violation = violationIn(run, session.history.toArray());
-    if (violation !== undefined) return failure(`the history is invalid after the ${name}: ${violation.reason ?? ''}`);
+    const { valid = true, reason = '' } = objectionTo(run, session.history.toArray()) ?? {};
+    if (valid === false) return failure(`the history is invalid after the ${name}: ${reason}`);
+    if (valid !== true) return skipped(name, `the checkers could not decide: ${reason}`);
   }
   const reported = await Promise.all(nodes.map((node) => versions.serving(node)));
   const numbers = [...new Set(reported.flatMap((one) => one?.version ?? []))].join(', ');
