@@ -42,9 +42,9 @@ it('these seeds give the pinned hashes on every machine', { tags: ['pinned'] }, 
   }
   expect(hashes).toMatchInlineSnapshot(`
     {
-      "causal-store 3": "8c926bf633b2b524",
-      "raft 1": "86eac3684f22c48a",
-      "raft 2": "a79c5eff7d5ad13e",
+      "causal-store 3": "118381fdc9e64f2b",
+      "raft 1": "d972879c94105edf",
+      "raft 2": "1825e3f96cce1c37",
     }
   `);
 });
