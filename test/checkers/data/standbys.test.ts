@@ -71,7 +71,7 @@ describe.each(Object.entries(kinds))('the updates of a %s', (_, kind) => {
   ])('may still be at a node that gave no final read, if it %s', (_name, script, lost) => {
     expect(verdictOn(kind, script, lost)).toMatchObject({
       valid: 'unknown',
-      reason: expect.stringContaining('n1 did not'),
+      reason: expect.stringContaining('n1 did not') as string,
     });
   });
 });

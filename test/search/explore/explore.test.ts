@@ -22,7 +22,7 @@ const unbounded = { crashes: Infinity, timers: Infinity, slowSyncs: 1 };
 async function explored(name: string, mutant: string | null, requests: number, more: Partial<System> = {}) {
   const underTest = await loadSystemAndWorkload({ system: name, mutant, workload: null });
   const { module, workload } = underTest;
-  const system = { ...underTest.system, ...more };
+  const { systemKind: _, ...system } = { ...underTest.system, ...more };
   const space = await spaceOf({
     system: system as System,
     module,
