@@ -36,7 +36,6 @@ export const commands: Readonly<Record<'back-up' | 'restore', FaultRequest>> = {
         await sleep(300);
       }
       backup ??= entries;
-      return `${entries.length} keys`;
     },
   },
   restore: {

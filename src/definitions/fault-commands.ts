@@ -50,8 +50,9 @@ export interface FaultCommands {
 /** An action that needs no tool on the node: a function, which runs where the clients do. */
 export interface FaultRequest extends Omit<FaultCommands, 'start'> {
   /**
-   * Asks the node for the action, within 30 s. A text that it returns is recorded as the fault's effect. If it throws a
-   * `Violation`, the run is invalid. After any other error the action counts as refused, and the verdict shows the error.
+   * Asks the node for the action, within 30 s. A text that it returns is recorded as the fault's effect; a sentence needs a
+   * `check`, since it may describe a problem. If it throws a `Violation`, the run is invalid. After any other error the
+   * action counts as refused, and the verdict shows the error.
    */
   readonly request: (node: ServerNode) => Promise<unknown>;
 }

@@ -500,8 +500,9 @@ export interface ServerSystem extends SystemFace, OperatorFields {
   time?(node: ServerNode): Promise<number>;
   /**
    * Clew calls it for each node several times a second, during and after the faults. Return a sentence that says what
-   * is wrong, which makes the run invalid, or return nothing. A failed assertion is a violation too. It may throw any
-   * other error while the node is unreachable, but must answer once the faults are over.
+   * is wrong, which makes the run invalid, or return nothing. A failed assertion is a violation too. While the node
+   * can't answer, throw `Refused` or the error of your client library: an error of your own leaves the verdict unknown.
+   * It must answer once the faults are over.
    * @defaultValue none
    */
   invariant?(node: ServerNode): Promise<string | undefined>;
@@ -556,6 +557,8 @@ export interface NeededServer extends Runs {
     readonly checksSettings?: true;
     /** What simulated runs with these settings can't show, as a sentence; null if there is nothing. */
     readonly lacks?: (settings: Readonly<Record<string, Json>>) => string | null;
+    /** @internal Null unless it lacks what a test needs for a verdict, and the user has not chosen it. */
+    readonly doubt?: (settings: Settings) => { readonly name: string; readonly reason: string } | null;
     /** Settings that name the program which this machine would use. The plan records them, so that a repeated run uses the same one. */
     readonly chosen?: (given: Readonly<Record<string, Json>>) => Readonly<Record<string, Json>>;
   };
@@ -741,6 +744,8 @@ export interface ServerPart {
   readonly server: ServerNode;
   readonly runs: Runs &
     Pick<Role, 'status' | 'restartGroup' | 'restarts' | 'upgrade' | 'hasClients'> & {
+      /** Of a stand-in. @internal */
+      readonly doubt?: NonNullable<NeededServer['simulated']>['doubt'];
       /** For the `others` of a compose project, whose health checks compose waits for. */
       readonly isAlwaysReady?: boolean;
     };

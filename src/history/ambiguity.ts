@@ -3,7 +3,7 @@
  * that. Everything that reads and checks a history asks `objectionsTo` after its check.
  */
 
-import type { HistoryColumns } from './columns.ts';
+import { NEVER, type HistoryColumns } from './columns.ts';
 
 export type Ambiguity = MissingLines | UncertainOrder;
 
@@ -26,6 +26,20 @@ interface UncertainOrder extends Described {
   /** The other reading, in which a verdict of the order of the lines has to hold too. */
   readonly otherReading: (valid: boolean) => HistoryColumns;
 }
+
+/** The other reading of an order that is not known: a pass must need no real time, and a violation must remain if all clients are concurrent. */
+export const withoutRealTime =
+  (columns: HistoryColumns): UncertainOrder['otherReading'] =>
+  (valid) =>
+    valid ? { ...columns, isUntimed: true } : inOneTick(columns);
+
+/** Keeps only the order of each client's own calls. */
+const inOneTick = (columns: HistoryColumns): HistoryColumns => ({
+  ...columns,
+  invokedAt: columns.invokedAt.map(() => 0),
+  completedAt: columns.completedAt.map((_, row) => (columns.completed[row] === NEVER ? NaN : 0)),
+  concurrentTies: true,
+});
 
 /** Makes the verdict unknown, unless it has `columns` and they get the same verdict. */
 export interface Objection {

@@ -269,7 +269,7 @@ export function concludeRead(scanned: Scanned): ColumnsRead {
       ? undefined
       : `${lines.inSource(source, empty)}: reads return "" and never null, so keys start as "" unless --init says otherwise.`;
   const excerpt = taken.excerpt();
-  const ambiguities = order.ambiguities(source, columns);
+  const ambiguities = taken.ambiguities(source, columns);
   const placeOf = (position: number) => lines.locate(order.lineOf(position));
   return {
     columns,
@@ -278,7 +278,7 @@ export function concludeRead(scanned: Scanned): ColumnsRead {
     source,
     bytes,
     notes: notes.concat(initNote ?? [], taken.notes(source)),
-    doubts: [...ambiguities.map(describeAmbiguity), ...taken.doubts(source)],
+    doubts: ambiguities.map(describeAmbiguity),
     ambiguities,
     unexplained: taken.etcd.unexplained(taken.ignores),
     lacksWrites: taken.etcd.lacksWrites(taken.ignores),

@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { UsageError } from '../core/errors.ts';
-import type { Ambiguity } from './ambiguity.ts';
+import { describeAmbiguity, type Ambiguity } from './ambiguity.ts';
 import type { HistoryColumns } from './columns.ts';
 import { listBuilder } from './list-builder.ts';
 import { hasAppends } from './list-columns.ts';
@@ -123,7 +123,10 @@ function operationsReceived(
     }
   }
   const columns = taken.columns();
-  return { columns, notes: [...taken.doubts('the history'), ...taken.notes('the history')] };
+  return {
+    columns,
+    notes: [...taken.ambiguities('the history', columns).map(describeAmbiguity), ...taken.notes('the history')],
+  };
 }
 
 const isRead = (received: unknown): received is Received =>

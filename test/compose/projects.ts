@@ -118,6 +118,18 @@ export const projectPairs = {
     code: 1,
     text: 'worker crashed: it still exits with code 4',
   },
+  'a crash that a restart policy hides': {
+    project: (isBroken) =>
+      withWorker({
+        ...shell(
+          `mkdir /once || ${serve}; httpd -h /etc; sleep 1.5; ${isBroken ? 'echo "panic: nil map"; echo; echo "goroutine 1 [running]:"; exit 2' : 'exit 0'}`,
+        ),
+        restart: 'always',
+      }),
+    options: '--faults none --time-limit 3 --seed 1',
+    code: 2,
+    text: 'worker crashed with code 2, which only its restart policy excuses',
+  },
   'a shutdown that outlasts its stop_grace_period': {
     project: (isBroken) =>
       withWorker({

@@ -97,12 +97,14 @@ describe('the times of merged files', () => {
     expect(verdictsOn(await merged([writer, reader(4)])).linearizable).toBe(false);
   });
 
-  test('milliseconds beside dates are refused, and distant times get a warning', async () => {
+  test('milliseconds beside dates are refused, and distant times leave the order open', async () => {
     const ms = Date.UTC(2027, 0, 1);
     const dates = 'client,op,value,start,end\n1,read,,2027-01-01T00:00:00Z,2027-01-01T00:00:01Z\n';
     await expect(merged([records([at(write(0, 1), ms, ms + 5)]), dates])).rejects.toThrow('times in different units');
-    const { doubts } = await merged([records([at(write(0, 1), 1, 5)]), dates]);
-    expect(doubts).toEqual([expect.stringContaining('as if they had different clocks')]);
+    const { ambiguities } = await merged([records([at(write(0, 1), 1, 5)]), dates]);
+    expect(ambiguities).toMatchObject([
+      { kind: 'order', cause: expect.stringContaining('different clocks') as unknown },
+    ]);
   });
 
   test('an operation without a time is refused with its file and line', async () => {

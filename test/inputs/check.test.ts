@@ -143,7 +143,11 @@ it('a deep value is not just called a cycle', () => {
 
 it("a client's result that the history would not show is reported", () => {
   expect(mistakeIn(clientMethod('write'), new Error('full'))).toContain('throw it');
-  expect(doubtAbout(clientMethod('cas'), { swapped: false })).toContain('counts as true');
+  for (const result of [{ swapped: false }, undefined, null, 'OK'])
+    expect(mistakeIn(clientMethod('cas'), result)).toContain('expected true or false');
+  expect([false, true, 1].map((result) => mistakeIn(clientMethod('cas'), result))).toEqual([null, null, null]);
+  expect(mistakeIn(clientMethod('transfer'), { id: 1 })).toBeNull();
+  expect(doubtAbout(clientMethod('transfer'), { moved: false })).toContain('counts as true');
   expect(unclearOutcome(clientMethod('write'), new Response('', { status: 500 }))).toContain('status 500');
   expect(doubtAbout(clientMethod('read'), NaN)).toContain('recorded as null');
   expect(doubtAbout(clientMethod('scan'), new Set([1]))).toContain('a Set');
@@ -243,7 +247,7 @@ describe('a scenario', () => {
         env.reply(id, { type: 'ok', result: 1 } as never);
       },
     });
-    expect(await play(write, { create })).toMatch(/env.send .* a Map[^]*unknown field "result"/);
+    expect(await play(write, { create })).toMatch(/unknown field "result"[^]*env.send .* a Map/);
   });
 });
 

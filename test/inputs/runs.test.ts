@@ -18,7 +18,8 @@ async function test(...words: string[]) {
 it.each([
   ['slip=none', 0, /^(?![^]*(warning|has not read|never read))/],
   ['slip=asserts', 1, 'an assertion failed: too few slots'],
-  ['slip=throws', 0, '"invariant" threw "too few slots", which counts as no response'],
+  ['slip=throws', 2, '"invariant" threw "too few slots" at n1, which may be a violation'],
+  ['slip=refused', 0, /^(?![^]*invariant-errors)/],
   ['slip=false', 255, '"invariant" returned false'],
   ['slip=map', 255, '"status().digest" is a Map'],
   ['silp=asserts', 2, 'has not read the setting "silp"; did you mean "slip"?'],
@@ -27,11 +28,6 @@ it.each([
   const { code, output } = await test(`${fixtures}/server.clew.mjs`, '--set', setting);
   expect(output).toMatch(text);
   expect(code).toBe(expected);
-});
-
-it('an invariant that has thrown is listed with its warning', async () => {
-  const { output } = await test(`${fixtures}/server.clew.mjs`, '--set', 'slip=throws', '--json');
-  expect(output).toMatch(/"name":"invariant",[^}]*"status":"passed",[^}]*},"warning":"[^}]*too few slots/);
 });
 
 it("a wrong completion of a workload's client ends the run", async () => {

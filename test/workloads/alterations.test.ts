@@ -24,3 +24,15 @@ it('no object is in two operations of an altered history', () => {
   });
   expect(sharing.map(({ change }) => change)).toEqual([]);
 });
+
+it.each([0, 1, 2, 3, 4, 5, 6, 7])('a short history also has a copy in which only read %i returns nothing', (chosen) => {
+  const given = history(...Array.from({ length: 8 }, (_, value) => did(0, 'read', null, value)).flat());
+  const all = wrongHistories(given, {
+    includes: () => true,
+    isRead: () => true,
+    isRefusal: () => false,
+    resultOf: (value) => value,
+    valueWith: (_value, result) => result,
+  });
+  expect(all.some((wrong) => wrong.history[2 * chosen + 1]?.value === null)).toBe(true);
+});

@@ -26,6 +26,7 @@ import {
 import { currentRevision } from '../../search/revisions/revision.ts';
 import { planOfSchedule } from '../../search/fuzz/nights/schedules.ts';
 import {
+  acceptedReason,
   addOccurrence,
   nextNumber,
   nightsBefore,
@@ -176,6 +177,12 @@ async function finishNight(
   const { failedBuild } = baselines;
   const buildGaps =
     failedBuild === null ? [] : [failedBuild, 'to go on without that commit, run one night with --match-by-name'];
+  const hidesNewBug = (state: FailureState): boolean =>
+    state.isMatchedByName === true && acceptedReason(state, accept) === undefined;
+  const nameGaps =
+    failedBuild === null && !matchesByName && states.some(hidesNewBug)
+      ? ['a known failure was not compared with an earlier commit: pass --match-by-name to trust its name']
+      : [];
   const nights = withNight(before, {
     night: {
       ...revision,
@@ -186,7 +193,7 @@ async function finishNight(
       runs: record.runs,
       undecided: record.unknown,
       unattributed: record.failures.reduce((sum, one) => sum + one.count - attributedRuns(one), 0),
-      gaps: [...started.gaps, ...gapsIn(record, regressions), ...buildGaps],
+      gaps: [...started.gaps, ...gapsIn(record, regressions), ...buildGaps, ...nameGaps],
     },
     skipped: checkedInNoRun(record.checks),
     states,

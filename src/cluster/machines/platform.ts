@@ -10,7 +10,7 @@ import { RunError } from '../../core/errors.ts';
 import type { Printed } from '../../core/printed.ts';
 import type { Address } from '../protocol-host/config.ts';
 import type { Clock } from '../clock.ts';
-import type { ClusterKind, NodeEvent, Origin, ContainerDigests } from '../cluster.ts';
+import type { ClusterKind, NodeEvent, Origin, ContainerDigests, Doubt } from '../cluster.ts';
 import type { Bridge } from '../evidence/capture.ts';
 import type { Capabilities, FaultControl, NetworkFaults, Observation, Skew } from '../faults.ts';
 import type { ClientsConfig, ControlSide, Driver } from '../servers/calls.ts';
@@ -222,6 +222,7 @@ export interface ServerMachines extends Machines {
   readonly nodeAt?: (host: string) => NodeId | undefined;
   readonly containers?: ProjectContainers | undefined;
   readonly digests?: ContainerDigests;
+  readonly doubts?: readonly Doubt[];
   /** How the machines differ from what the user has described, as sentences. */
   readonly notices?: readonly string[];
   /** What the user should know about a start that has failed with this message, as a clause. */

@@ -36,6 +36,7 @@ export interface Software<Own extends Machines = Machines> {
     | 'polledRoles'
     | 'logFilesRead'
     | 'definitionUse'
+    | 'doubts'
     | 'onStatus'
   >;
   /** Preparation that runs while the machines are being created. */

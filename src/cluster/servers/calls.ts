@@ -24,6 +24,7 @@ import { reasonOf, isBug } from './answers.ts';
 import { answerOutside } from './outside.ts';
 import { checkInput } from '../../core/inputs/check.ts';
 import { settingsWatcher } from '../../core/inputs/setting-reads.ts';
+import type { Doubt } from '../cluster.ts';
 import { invariantAt, transferable } from './observations.ts';
 import { nothingUsed, sendingRemarks } from './remarks.ts';
 
@@ -128,7 +129,7 @@ export function answering(given: ServerSystem, config: CallsConfig, control: Ord
   watchSettingsOf(system, settingsWatcher(system.name));
   const workload = clientPartsOf(given, config.workloadClient, config.workload);
   const clients = new OpenClients(system, config.workloadClient, workload, used.methods);
-  return sendingRemarks(system.name, used, executing(system, config, control, workload, clients));
+  return sendingRemarks(system.name, used, executing(system, config, control, workload, clients, used.doubts));
 }
 
 function executing(
@@ -137,6 +138,7 @@ function executing(
   control: Orders,
   workload: ClientParts | undefined,
   clients: OpenClients,
+  doubts: Doubt[],
 ): (call: Call) => Promise<unknown> {
   const outside = answerOutside(system);
   const parts = partsOf(system, places, settings, (needed) => (typeof needed === 'function' ? { port: 80 } : needed));
@@ -174,7 +176,7 @@ function executing(
       case 'time':
         return clockOffset(system, nodeOf(call.node));
       case 'invariant':
-        return invariantAt(system, nodeOf(call.node), module);
+        return invariantAt(system, nodeOf(call.node), module, doubts);
       case 'replicaDigest':
         return transferable(call.what, await system.replicaDigest?.(nodeOf(call.node)), module);
       case 'join':

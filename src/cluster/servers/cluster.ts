@@ -13,7 +13,7 @@ import {
 } from '../../definitions/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { isRefusal } from '../../core/stand-in.ts';
-import { NoAnswer, runsAlready, type Cluster, type ServerOptions } from '../cluster.ts';
+import { NoAnswer, runsAlready, type Cluster, type Doubt, type ServerOptions } from '../cluster.ts';
 import type { FaultControl } from '../faults.ts';
 import { machineCluster } from '../machines/cluster.ts';
 import type { Platform, ServerMachine, ServerMachines } from '../machines/platform.ts';
@@ -161,6 +161,11 @@ const machineObservers = (site: () => Site<ServerMachines> | null): Pick<Cluster
   containerDigests: () => site()?.machines.digests,
   outputOf: (node) => crashOutput(running(site()).look(node).printed),
 });
+
+const machineDoubts = (site: Site<ServerMachines> | null, parts: Parts): readonly Doubt[] => [
+  ...(site?.machines.doubts ?? []),
+  ...parts.doubts(),
+];
 
 /** The clients of a definition: how to connect one, and the bugs that their results show. */
 function clientsOf(
@@ -313,6 +318,7 @@ function servers(
       ...definitionCalls(system, called),
       logFilesRead: logs.filesRead,
       definitionUse: () => clients.use.soFar(),
+      doubts: () => [...clients.use.ofClientProcess.doubts, ...life.excusedCrashes, ...machineDoubts(site, parts)],
       async settle() {
         const error = refusal ?? clients.mistake();
         if (error !== null) throw error;

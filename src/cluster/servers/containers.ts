@@ -130,6 +130,7 @@ async function openMachines(options: ServerOptions, engine: ProbedEngine, listen
       bridge: machines.bridge,
       access: machines.access,
       digests,
+      doubts: (await project?.doubts()) ?? [],
       ...(engine.features.files !== true && { whyNoAssertions: engine.features.files }),
       notices: project?.notices() ?? [],
       failedServices: async () => project?.failures() ?? [],

@@ -13,7 +13,8 @@ import type { Members } from './members.ts';
 import type { Parts } from './parts.ts';
 import type { Starts } from './starts.ts';
 import type { Supervisor } from './supervisor.ts';
-import { crashOutput, isAbnormalExit } from '../../core/crash-output.ts';
+import { crashOutput, isAbnormalExit, describeOutput, type CrashOutput } from '../../core/crash-output.ts';
+import type { Doubt } from '../cluster.ts';
 import type { GroupRestarts } from './group-restarts.ts';
 
 interface LifecycleOptions {
@@ -36,12 +37,20 @@ const restartDelayMs = 1_000;
 type Lifecycle = Pick<Software<ServerMachines>, 'run' | 'ended' | 'restarts' | 'faults'> & {
   /** Null if the node has never exited on purpose, or is down for another reason. */
   readonly restartStateOf: (node: NodeId) => RestartState | null;
+  /** The first crash that only a restart policy has excused. */
+  readonly excusedCrashes: readonly Doubt[];
 };
 
 const withArguments = (program: Program, extra: readonly string[]): Program => ({
   ...program,
   command: [...program.command, ...extra],
   ...(program.simulated && { simulated: withArguments(program.simulated, extra) }),
+});
+
+/** A policy is meant for crashes too, so it does not say that this one is intended. */
+const doubtAboutCrash = (node: NodeId, status: string, output: CrashOutput): Doubt => ({
+  name: 'no-crashes',
+  reason: `${node} crashed with ${status}, which only its restart policy excuses; ${describeOutput(output)}`,
 });
 
 export function lifecycle({
@@ -60,12 +69,20 @@ export function lifecycle({
   const running = new Map<NodeId, Version>();
   const restartCounts = new Map<NodeId, number>();
   const lastStarts = new Map<NodeId, RestartState>();
+  const excusedCrashes: Doubt[] = [];
   const isOnPurpose = (node: NodeId, status: string): boolean => {
     const { machines, look } = site();
     const machine = machines.all.find(({ name }) => name === node) as ServerMachine;
     const { restarts } = parts.of(machine).runs;
-    if (restarts === undefined)
-      return machine.restartsAfter?.(status, restartCounts.get(node) ?? 0, look(node).printed) ?? false;
+    if (restarts === undefined) {
+      const { printed } = look(node);
+      const isRestarted = machine.restartsAfter?.(status, restartCounts.get(node) ?? 0, printed) ?? false;
+      // A service often crashes until those that it needs are up.
+      const isUp = starts.hasServed(node) && !supervisor.isStarting(node);
+      if (isRestarted && isUp && status !== 'SIGKILL' && excusedCrashes.length === 0 && isAbnormalExit(status, printed))
+        excusedCrashes.push(doubtAboutCrash(node, status, crashOutput(printed)));
+      return isRestarted;
+    }
     if (!starts.hasServed(node)) return false;
     if (typeof restarts !== 'function') return restarts;
     try {
@@ -76,6 +93,7 @@ export function lifecycle({
     }
   };
   return {
+    excusedCrashes,
     async run(machine, isRestart) {
       const { name } = machine;
       site().emit(name, 'start', 'start');

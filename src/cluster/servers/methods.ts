@@ -24,6 +24,8 @@ export interface Method {
   readonly required?: string;
   /** The result `false` is a refusal with this error. */
   readonly falseMeans?: string;
+  /** Each call may be refused, so a result that does not say whether it was gets the server blamed. */
+  readonly needsBoolean?: true;
   /** The result `false` is probably meant as a failure, so its outcome is unknown. */
   readonly doubtsFalse?: true;
   /** The operation's value is the list of the arguments after the key. */
@@ -43,7 +45,7 @@ const clientMethods = new Map<string, Method>([
   ['broadcast', { result: 'acknowledgement' }],
   ['increment', { result: 'acknowledgement' }],
   ['enqueue', { result: 'acknowledgement' }],
-  ['cas', { result: 'boolean', falseMeans: 'mismatch', spreadsValue: true }],
+  ['cas', { result: 'boolean', falseMeans: 'mismatch', needsBoolean: true, spreadsValue: true }],
   ['transfer', { result: 'boolean', falseMeans: 'not enough' }],
   ['resumeSession', { result: 'acknowledgement' }],
   ['sessionToken', { result: 'token' }],
@@ -70,8 +72,13 @@ export function argumentsOf(method: Method, key: string, value: Json, hasDataTyp
   return isSpread ? [key, ...(value as readonly Json[])] : [key, value];
 }
 
+/** 1 is the number of changed rows. */
+const isBoolean = (answer: unknown): boolean => typeof answer === 'boolean' || answer === 1;
+
 /** What is wrong with a result, as a clause that follows "returned"; null if nothing is. */
-export function mistakeIn({ result, required, falseMeans }: Method, answer: unknown): string | null {
+export function mistakeIn({ result, required, falseMeans, needsBoolean }: Method, answer: unknown): string | null {
+  if (result === 'boolean' && needsBoolean === true && !isBoolean(answer) && tagOf(answer) !== 'Response')
+    return `${describeValue(answer)}, expected true or false`;
   // Drivers often return the number of changed rows, and any result but `false` would count as a success.
   if (falseMeans !== undefined && answer === 0) return '0, expected true or false';
   // The server would get the blame for a session without its token.
@@ -98,8 +105,7 @@ export function unclearOutcome({ result, doubtsFalse }: Method, answer: unknown)
 
 /** Describes a result that a client may intend, but that does not reach the history as it is; null for any other. */
 export function doubtAbout({ result }: Method, answer: unknown): string | null {
-  if (result === 'boolean')
-    return typeof answer === 'boolean' || answer === 1 ? null : `${describeValue(answer)}, which counts as true`;
+  if (result === 'boolean') return isBoolean(answer) ? null : `${describeValue(answer)}, which counts as true`;
   if (result === 'acknowledgement') return null;
   if (typeof answer === 'number' && !Number.isFinite(answer)) return `${answer}, which is recorded as null`;
   return result === 'recorded' ? nonDataIn(answer) : null;

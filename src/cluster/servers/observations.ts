@@ -5,25 +5,27 @@ import type { ServerNode, ServerSystem } from '../../definitions/server.ts';
 import { messageOf } from '../../core/errors.ts';
 import { InputError, isInputError } from '../../core/inputs/place.ts';
 import { isFailedAssertion, nonDataIn } from '../../core/inputs/values.ts';
-import { warnings, warnOnce } from '../../core/inputs/warnings.ts';
+import type { Doubt } from '../cluster.ts';
 
-const invariantKey = (module: string): string => `${module} invariant`;
-
-/** Set once the invariant of this definition has thrown an error that may have meant a violation. */
-export const warningOfInvariant = (module: string): string | undefined => warnings.get(invariantKey(module));
-
-/** What is wrong at the node, in a sentence; undefined if its invariant holds. `module` has the definition. */
-export async function invariantAt(system: ServerSystem, node: ServerNode, module: string): Promise<string | undefined> {
+/**
+ * What is wrong at the node, in a sentence; undefined if its invariant holds. `module` has the definition. `doubts` gets
+ * an error that may have meant a violation.
+ */
+export async function invariantAt(
+  system: ServerSystem,
+  node: ServerNode,
+  module: string,
+  doubts: Doubt[],
+): Promise<string | undefined> {
   try {
     return await system.invariant?.(node);
   } catch (thrown) {
     if (isFailedAssertion(thrown)) return `an assertion failed: ${messageOf(thrown).replaceAll(/\s+/g, ' ').trim()}`;
-    if (!isInputError(thrown) && isThrownIn(module, thrown)) {
-      const advice = 'for a violation, return a sentence or fail an assertion';
-      warnOnce(
-        `"invariant" threw "${messageOf(thrown)}", which counts as no response: ${advice}`,
-        invariantKey(module),
-      );
+    if (doubts.length === 0 && !isInputError(thrown) && isThrownIn(module, thrown)) {
+      doubts.push({
+        name: 'invariant-errors',
+        reason: `"invariant" threw "${messageOf(thrown)}" at ${node.name}, which may be a violation; return a sentence for one, and throw Refused if the node can't answer`,
+      });
     }
     throw thrown;
   }

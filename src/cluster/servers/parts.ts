@@ -58,6 +58,8 @@ export function makeParts({ system, settings, module }: ServerOptions['deploymen
     machine.execute(isHere ? await native(found(machine, program)) : found(machine, program));
   return {
     of,
+    /** What the stand-ins of needed servers can't show. */
+    doubts: () => [...parts.values()].flatMap(({ server, runs }) => runs.doubt?.(server.settings) ?? []),
     async run(machine: ServerMachine, requested: readonly Program[]): Promise<void> {
       const assertions = of(machine).isNeeded ? undefined : machine.assertions;
       assertions?.clear?.();

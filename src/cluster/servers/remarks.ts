@@ -1,12 +1,13 @@
 /**
- * Carries what the client process learns about the user's code to the control process: mistakes, warnings, and the
- * settings, callbacks and methods that were used. They travel with the next response, so they add no call to a run.
+ * Carries what the client process learns about the user's code to the control process: mistakes, doubts, warnings,
+ * and the settings, callbacks and methods that were used. They travel with the next response, so they add no call to a run.
  */
 
 import { isInputError } from '../../core/inputs/place.ts';
 import { settingReadsOf } from '../../core/inputs/setting-reads.ts';
 import { warnings, warnOnce } from '../../core/inputs/warnings.ts';
 import { isObject } from '../../core/json.ts';
+import type { Doubt } from '../cluster.ts';
 
 interface Remarks {
   readonly mistake?: string;
@@ -14,15 +15,18 @@ interface Remarks {
   readonly settings: readonly string[];
   readonly callbacks: readonly string[];
   readonly methods: readonly string[];
+  readonly doubts?: readonly Doubt[];
 }
 
 /** What the client process has used so far: the paths of the definition's callbacks, and the names of the clients' methods. */
 export interface UsedCode {
   readonly callbacks: Set<string>;
   readonly methods: Set<string>;
+  /** What that code has left open. */
+  readonly doubts: Doubt[];
 }
 
-export const nothingUsed = (): UsedCode => ({ callbacks: new Set(), methods: new Set() });
+export const nothingUsed = (): UsedCode => ({ callbacks: new Set(), methods: new Set(), doubts: [] });
 
 const field = 'clew:remarks';
 
@@ -37,7 +41,7 @@ export function sendingRemarks<Call>(
   let sentWarnings = warnings.size;
   let sentUses = 0;
   const withRemarks = (result: unknown, more?: Pick<Remarks, 'mistake'>): unknown => {
-    const uses = reads.size + used.callbacks.size + used.methods.size;
+    const uses = reads.size + used.callbacks.size + used.methods.size + used.doubts.length;
     if (more === undefined && warnings.size === sentWarnings && uses === sentUses) return result;
     const remarks: Remarks = {
       ...more,
@@ -45,6 +49,7 @@ export function sendingRemarks<Call>(
       settings: [...reads],
       callbacks: [...used.callbacks],
       methods: [...used.methods],
+      ...(used.doubts.length > 0 && { doubts: used.doubts }),
     };
     [sentWarnings, sentUses] = [warnings.size, uses];
     return { [field]: remarks, result };
@@ -69,5 +74,6 @@ export function takeRemarks<Result>(
   for (const name of remarks.settings) settingReadsOf(system).add(name);
   for (const path of remarks.callbacks) used.callbacks.add(path);
   for (const name of remarks.methods) used.methods.add(name);
+  used.doubts.push(...(remarks.doubts ?? []).slice(used.doubts.length));
   return remarks.mistake === undefined ? ((response['result'] ?? null) as Result) : onMistake(remarks.mistake);
 }

@@ -579,6 +579,7 @@ export const objects = lazyTable<Fields>()({
     "afterStart": ["undefined",{"returns":{"list":{"type":"Program"}}}],
     "checksSettings": ["boolean","undefined"],
     "chosen": ["undefined",{"returns":{"record":"json"}}],
+    "doubt": ["undefined",{"returns":["null",{"type":"NeededServer.simulated.doubt"}],"settingsAt":0}],
     "files": ["undefined",{"returns":{"record":"string"}}],
     "lacks": ["undefined",{"returns":["null","string"],"settingsAt":0}],
     "load": ["function","undefined"],
@@ -587,6 +588,10 @@ export const objects = lazyTable<Fields>()({
     "prepare": ["undefined",{"returns":{"list":{"type":"Program"}}}],
     "ready": ["function","undefined"],
     "run": ["undefined",{"returns":[{"list":{"type":"Program"}},{"type":"Program"}]}]
+  }`,
+  'NeededServer.simulated.doubt': `{
+    "name": "string",
+    "reason": "string"
   }`,
   'NotPlanted': `{
     "bug": "string",

@@ -4,6 +4,7 @@
  * usually with a note; see `order.ts`, `processes.ts` and `operation-names.ts`.
  */
 
+import type { Ambiguity } from '../ambiguity.ts';
 import { ABSENT, type FailedCas, type HistoryColumns } from '../columns.ts';
 import { columnsBuilder, type ColumnsBuilder } from '../columns-builder.ts';
 import { historyLimits } from '../limits.ts';
@@ -138,8 +139,8 @@ export interface HistoryBuilder {
   leaveOut(): void;
   /** Notes for the user on how the operations were interpreted. Call it after `columns`. */
   notes(source: string): readonly string[];
-  /** Warnings about why the verdict may be wrong. */
-  doubts(source: string): readonly string[];
+  /** What it leaves open about `columns`, which it has built. */
+  ambiguities(source: string, columns: HistoryColumns): readonly Ambiguity[];
 }
 
 /** How Clew knows that a history begins in the middle of a run, and what it has done about that. */
@@ -219,7 +220,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
       ...notesOf(source, { order, processes, leftOut, unansweredLine, lacksF: names.lacksF }),
       ...[...assumptions, ...similarKeys(builder.keys)].map((note) => `${source}: ${note}`),
     ],
-    doubts: (source) => order.doubts(source),
+    ambiguities: (source, columns) => order.ambiguities(source, columns),
   };
 }
 

@@ -4,6 +4,8 @@
  */
 
 import { UsageError } from '../../core/errors.ts';
+import { withoutRealTime, type Ambiguity } from '../ambiguity.ts';
+import type { HistoryColumns } from '../columns.ts';
 import { mixesUnits } from '../epoch-unit.ts';
 import { count } from '../format.ts';
 import type { HistoryBuilder } from './history-builder.ts';
@@ -88,12 +90,19 @@ export class Merge {
     }
     const clientNotes = this.#clients.unite(whole);
     const clock = `${count(this.#spans.length, 'file')} were merged by their times, which have to come from one clock.`;
-    const apart = (before: FileSpan, after: FileSpan): string =>
-      `The verdict may be wrong: ${after.file} begins long after ${before.file} has ended, as if they had different clocks.`;
+    const apart = (before: FileSpan, after: FileSpan, columns: HistoryColumns): Ambiguity => ({
+      kind: 'order',
+      cause: `${after.file} begins long after ${before.file} has ended, as if they had different clocks`,
+      advice: 'If they had, correct the times of one with --transform. Otherwise join them into one file.',
+      otherReading: withoutRealTime(columns),
+    });
     return {
       ...whole,
       notes: (source) => [...[clock, ...clientNotes].map((note) => `${source}: ${note}`), ...whole.notes(source)],
-      doubts: (source) => [...(gap === null ? [] : [apart(gap.before, gap.after)]), ...whole.doubts(source)],
+      ambiguities: (source, columns) => [
+        ...(gap === null ? [] : [apart(gap.before, gap.after, columns)]),
+        ...whole.ambiguities(source, columns),
+      ],
     };
   }
 

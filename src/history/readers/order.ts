@@ -5,7 +5,7 @@
  */
 
 import { doubled } from '../../core/arrays.ts';
-import type { Ambiguity } from '../ambiguity.ts';
+import { withoutRealTime, type Ambiguity } from '../ambiguity.ts';
 import {
   inOrderOfTime,
   firstRowOutOfOrder,
@@ -305,8 +305,7 @@ export class Order {
         cause: `the indices in ${source} count for each process, and no times order the calls of different processes`,
         advice:
           'Record times, or check a model without real time, such as --consistency sequential. If the lines are in the order of real time, pass --ignore index.',
-        // A pass must need no real time, and a violation must remain if all processes are concurrent.
-        otherReading: (valid) => (valid ? { ...columns, isUntimed: true } : inOneTick(columns)),
+        otherReading: withoutRealTime(columns),
       });
     }
     if (timed !== null) {
@@ -318,26 +317,18 @@ export class Order {
         otherReading: () => this.#inNanoseconds(inOrderOfTime(timed, this.lacksClients ? 0 : undefined).columns),
       });
     }
+    if (timed === null && this.#unclear !== '') {
+      found.push({
+        kind: 'order',
+        cause: `in ${source}:${this.#back.line} time goes back, and ${this.#unclear}`,
+        advice:
+          'If the times are right, give each call its times, and each client a name of its own. If the order of the lines is, pass --ignore time.',
+        otherReading: withoutRealTime(columns),
+      });
+    }
     return found;
-  }
-
-  /** Warnings about why the verdict may be wrong, where there is no other reading to check. */
-  doubts(source: string): readonly string[] {
-    if (this.#unclear === '' || this.#asTimed !== null) return [];
-    return [
-      `The verdict may be wrong, because the order of operations is uncertain: in ${source}:${this.#back.line} time goes back, and ` +
-        `${this.#unclear}. The order of the lines was used. In logs of several clients, each client needs a name of its own.`,
-    ];
   }
 }
 
 const hasAllTimes = ({ invokedAt, completed, completedAt }: HistoryColumns): boolean =>
   invokedAt.every((time, row) => !Number.isNaN(time) && (completed[row] === NEVER || !Number.isNaN(completedAt[row])));
-
-/** Keeps only the order of each client's own calls. */
-const inOneTick = (columns: HistoryColumns): HistoryColumns => ({
-  ...columns,
-  invokedAt: columns.invokedAt.map(() => 0),
-  completedAt: columns.completedAt.map((_, row) => (columns.completed[row] === NEVER ? NaN : 0)),
-  concurrentTies: true,
-});

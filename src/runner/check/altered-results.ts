@@ -107,7 +107,7 @@ export function withAlteredResults(checks: readonly Check[], run: RunParts, verd
   ];
 }
 
-/** It passes as soon as the checker objects. A trial that runs out of time proves nothing, so it is not required. */
+/** It passes as soon as the checker objects. A trial that runs out of time before it has tried each kind of change proves nothing, so it is not required. */
 export function tryChecker(
   checker: Checker,
   histories: Iterable<WrongHistory>,
@@ -121,8 +121,9 @@ export function tryChecker(
     const valid = verdictOn(checker, wrong.history);
     if (valid === false) return { isRequired: true, status: 'passed', evidence: { count: 1, unit: 'objection' } };
     if (valid === true) accepted.push(wrong.change);
-    isLate = performance.now() >= deadline;
-    if (isLate) break;
+    if (performance.now() < deadline) continue;
+    isLate = wrong.isRepeat !== true;
+    break;
   }
   const skipped = (reason: string) => ({ isRequired: !isLate, status: 'not-checked', reason }) as const;
   if (tried === 0) return skipped('no call has a result that it could object to');

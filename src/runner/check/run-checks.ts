@@ -17,7 +17,6 @@ import {
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { claimNames } from '../../definitions/protocol.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import { warningOfInvariant } from '../../cluster/servers/observations.ts';
 import { andMore } from '../../history/format.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import { finalRestartChecks } from './restart-scope.ts';
@@ -105,16 +104,18 @@ export function checksOf(run: FinishedRun, verdicts: Readonly<Record<string, Ver
     ...logChecks(run),
     ...refusedReadChecks(run),
     ...useChecks(run),
+    ...doubtChecks(run),
   ]);
   return all.map((check) =>
-    check.status === 'passed' ? { ...check, ...omitUndefined({ warning: warningOf(check, run, verdicts) }) } : check,
+    check.status === 'passed' ? { ...check, ...omitUndefined({ warning: warningOf(check, verdicts) }) } : check,
   );
 }
 
-function warningOf({ kind, name }: Check, { underTest }: FinishedRun, verdicts: Verdicts): string | undefined {
-  if (kind === 'assertion' && name === 'invariant') return warningOfInvariant(underTest.module ?? '');
-  return kind === 'checker' || kind === 'claim' ? verdicts[name]?.warning : undefined;
-}
+const warningOf = ({ kind, name }: Check, verdicts: Verdicts): string | undefined =>
+  kind === 'checker' || kind === 'claim' ? verdicts[name]?.warning : undefined;
+
+const doubtChecks = ({ cluster }: FinishedRun): readonly Check[] =>
+  (cluster.doubts?.() ?? []).map((doubt) => ({ kind: 'claim', isRequired: true, status: 'not-checked', ...doubt }));
 
 /** Only for a definition that limits its crashes, or needs an operator after them. */
 function fullOutageChecks({ plan, underTest: { system }, faults }: FinishedRun): readonly Check[] {

@@ -18,6 +18,8 @@ export interface WrongHistory {
   /** What differs from the run, as a clause. */
   readonly change: string;
   readonly history: History;
+  /** It repeats an earlier kind of change at another call. */
+  readonly isRepeat?: true;
 }
 
 /** Which calls may be altered, and how. */
@@ -51,10 +53,12 @@ function withOtherLeaf(result: Json, place: number, change: (leaf: Json) => Json
   return leaves > 1 ? other : result;
 }
 
+const stale: ResultChange = (result, earlier) => earlier().find((older) => !isSame(older, result)) ?? result;
+
 /** A checker may look only for an upper or a lower bound, for repeated values, or for missing ones. */
 const resultChanges: readonly ResultChange[] = [
   shifted,
-  (result, earlier) => earlier().find((older) => !isSame(older, result)) ?? result,
+  stale,
   (result) => mapLeaves(result, opposite),
   (result) => (isList(result) ? result.slice(1) : result),
   (result) => (isList(result) ? [...result, ...result.slice(-1)] : result),
@@ -78,6 +82,12 @@ const samplesOf = <Item>(items: readonly Item[]): readonly Item[] => [
   ...new Set([...items.slice(-1), ...items.slice(items.length / 2).slice(0, 1)]),
 ];
 
+const repeatsMax = 16;
+
+/** All items of a short list, and evenly spaced ones of a long one. */
+const spreadOf = <Item>(items: readonly Item[]): readonly Item[] =>
+  items.filter((_, place) => (place * repeatsMax) % items.length < repeatsMax);
+
 const callsIn = (history: History, { includes }: Alterable): readonly CompletedPair[] =>
   pairs(history).flatMap(({ invocation, completion }) =>
     completion !== null && includes({ invocation, completion }) ? { invocation, completion } : [],
@@ -98,11 +108,27 @@ export function* wrongHistories(history: History, alterable: Alterable): Generat
   // Only single calls return nothing. Many equal results would also trip a checker that compares objects by identity.
   for (const same of withResults)
     for (const call of samplesOf(same)) yield* withOtherResults(history, alterable, same, [call], () => null);
-  for (const same of updates) yield* withDroppedUpdates(history, same);
+  for (const same of updates) yield* withDroppedUpdates(history, same, samplesOf(same));
   for (const same of updates) yield* withoutRefusals(history, same, calls.filter(alterable.isRefusal));
   // A checker may look at only a few of the calls, such as the final reads.
   for (const change of resultChanges)
     for (const same of withResults) yield* withOtherResults(history, alterable, same, same, change);
+  for (const wrong of repeatedChanges(history, alterable, withResults, updates)) yield { ...wrong, isRepeat: true };
+}
+
+/** A sound checker accepts a change of some calls, such as the loss of a write that the next one replaces. Those may be the samples. */
+function* repeatedChanges(
+  history: History,
+  alterable: Alterable,
+  withResults: readonly (readonly CompletedPair[])[],
+  updates: readonly (readonly CompletedPair[])[],
+): Generator<WrongHistory, undefined> {
+  for (const change of [() => null, stale, shifted])
+    for (const same of withResults) {
+      const withValues = same.filter(({ completion }) => alterable.resultOf(completion.value) !== null);
+      for (const call of spreadOf(withValues)) yield* withOtherResults(history, alterable, same, [call], change);
+    }
+  for (const same of updates) yield* withDroppedUpdates(history, same, spreadOf(same));
 }
 
 const byOperation = (calls: readonly CompletedPair[]): readonly (readonly CompletedPair[])[] => [
@@ -149,8 +175,12 @@ function withOtherResults(
 }
 
 /** An update without an argument, such as an increment, can be lost only by acknowledging one more. */
-function* withDroppedUpdates(history: History, updates: readonly CompletedPair[]): Generator<WrongHistory, undefined> {
-  for (const update of samplesOf(updates)) {
+function* withDroppedUpdates(
+  history: History,
+  updates: readonly CompletedPair[],
+  chosen: readonly CompletedPair[],
+): Generator<WrongHistory, undefined> {
+  for (const update of chosen) {
     const { invocation, completion } = update;
     if (!isSame(shifted(invocation.value), invocation.value))
       yield { change: `${describeCall(update)} has no effect`, history: withoutEffect(history, update, updates) };

@@ -81,6 +81,8 @@ export async function play(given: AnyScenarioOptions, body: (t: Scenario) => Pro
     await cluster.stop();
   }
   checkSettingsRead(options);
+  // The assertions of a script say what it checks.
+  for (const { reason } of cluster.doubts?.() ?? []) warnOnce(reason);
   const notCompared = await comparison?.check(clients.history.toArray(), known.acceptsClasses);
   if (notCompared !== undefined)
     process.emitWarning(`a scenario of ${context.system} was not compared with sequential runs: ${notCompared}`);

@@ -30,6 +30,7 @@ import { rollingHash, type RollingHash } from './hash.ts';
 import { lastReceived } from '../../cluster/network-model/last-received.ts';
 import { invariantChecks, type InvariantChecks } from './invariants.ts';
 import { simulatedNetwork } from '../../cluster/network-model/network.ts';
+import { MessageCheck } from './output-checks.ts';
 import type { NodeWorld } from './node-world.ts';
 import { simulatedNode, type SimulatedNode } from './node.ts';
 import { withDefaults, type SimulatorKnobs, type SimulatorOptions } from './knobs.ts';
@@ -93,6 +94,7 @@ export function simulatedCluster(options: SimulatedClusterOptions): SimulatedClu
     ids,
     emit,
     early: new Set(),
+    messages: new MessageCheck(),
     create(env, settings) {
       const traitor = traitors[env.self];
       return (traitor === undefined ? honest : creatorOf(system, mutant, traitor))(env, settings);
@@ -154,6 +156,7 @@ export function simulatedCluster(options: SimulatedClusterOptions): SimulatedClu
     drive: time.drive,
     hash: hash.digest,
     events: time.happened,
+    doubts: () => world.messages.doubts,
     stop() {
       stopped = true;
       return Promise.resolve();

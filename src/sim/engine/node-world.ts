@@ -5,6 +5,7 @@ import type { NodeEvent } from '../../cluster/cluster.ts';
 import type { Prng } from '../../core/prng.ts';
 import type { RollingHash } from './hash.ts';
 import type { SimulatorOptions } from './knobs.ts';
+import type { MessageCheck } from './output-checks.ts';
 import type { Timeline } from './timeline.ts';
 
 export interface NodeWorld {
@@ -21,6 +22,7 @@ export interface NodeWorld {
   readonly ids: readonly NodeId[];
   /** The kinds of messages that nodes have sent while they had unsynced writes. */
   readonly early: Set<string>;
+  readonly messages: MessageCheck;
   /** Puts a message on the network. */
   transmit(from: number, to: NodeId, message: Json): void;
   emit(node: NodeId, kind: NodeEvent['kind'], name: string, detail?: Json, subject?: NodeEvent['subject']): void;

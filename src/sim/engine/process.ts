@@ -9,7 +9,7 @@ import type { NodeWorld } from './node-world.ts';
 import { signatures } from './signatures.ts';
 import { lateness, timers as timersOf } from './timers.ts';
 import { tracedDisk, type TracedDisk } from './traced-disk.ts';
-import { outputChecksOf } from './output-checks.ts';
+import { responseCheckOf } from './output-checks.ts';
 
 /** The message kind of all responses to clients. */
 const toClient = 'reply';
@@ -61,13 +61,13 @@ export function simulatedProcess(world: NodeWorld, machine: Machine): SimulatedP
   };
 
   const traced = full ? tracedDisk(storage.disk) : null;
-  const checks = outputChecksOf(world.create);
+  const checkResponse = responseCheckOf(world.create);
   const env: Env<Json> = {
     self: id,
     peers: world.ids.filter((peer) => peer !== id),
     send(to, message) {
       if (isSilent) return;
-      checks.message(message);
+      world.messages.add(kindOf(message), message);
       const sent = knobs.codec ? (JSON.parse(JSON.stringify(message)) as Json) : message;
       world.transmit(position, to, freeze(sent));
       noteSent(() => kindOf(message));
@@ -80,7 +80,7 @@ export function simulatedProcess(world: NodeWorld, machine: Machine): SimulatedP
     disk: traced?.disk ?? storage.disk,
     ...signatures(id),
     reply(request, response) {
-      checks.response(response);
+      checkResponse(response);
       calls.reply(request, response);
       noteSent(() => toClient);
     },

@@ -165,6 +165,13 @@ export function postgres(options: Readonly<Record<string, string>> = {}): Needed
         const [first] = engineSetting in given ? [] : installed().found;
         return first === undefined ? {} : { [engineSetting]: prefix + first.version };
       },
+      doubt: (settings) =>
+        settings[engineSetting] === pglite || versionOf(settings) !== null
+          ? null
+          : {
+              name: 'concurrent-transactions',
+              reason: `PGlite ran one transaction at a time; install PostgreSQL, or choose PGlite with --set ${engineSetting}=${pglite}`,
+            },
       lacks(settings) {
         const version = versionOf(settings);
         if (version === null) return lacksOfPglite(settings);

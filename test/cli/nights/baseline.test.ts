@@ -80,7 +80,8 @@ it('a commit that is no ancestor of the checkout is not built', async () => {
   git('commit', '-qa', '--amend', '-m', 'another history');
   const { code, stdout } = await night('false');
   expect(stdout).toContain('matched only by name: the commits of its earlier nights are no ancestors');
-  expect(code).toBe(0);
+  expect(stdout).toContain('pass --match-by-name');
+  expect(code).toBe(2);
 });
 
 it(

@@ -24,6 +24,11 @@ it('the engine is PGlite for plans that name none, with a note on its limits', (
   expect(simulated?.lacks?.({ postgres: 'postgresql-15.18' })).toBeNull();
 });
 
+it('PGlite gives a verdict only to a user who has chosen it', () => {
+  expect(simulated?.doubt?.({})).toMatchObject({ name: 'concurrent-transactions' });
+  expect(['pglite', 'postgresql-15.18'].map((one) => simulated?.doubt?.({ postgres: one }))).toEqual([null, null]);
+});
+
 it('an engine is rejected if it is not installed, or was parsed as a number', async () => {
   await expect(simulated?.load?.({ postgres: 'postgresql-9.0' })).rejects.toThrow('the run needs PostgreSQL 9.0, and ');
   await expect(simulated?.load?.({ postgres: 15.18 })).rejects.toThrow('the setting postgres must be pglite');

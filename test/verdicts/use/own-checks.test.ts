@@ -135,6 +135,8 @@ it('no further history is tried once the time is up, and the line says so', () =
     isRequired: false,
     reason: 'it objected to no wrong history (1 tried before the time was up), such as one where first',
   });
+  const repeats = histories.map((wrong) => ({ ...wrong, isRepeat: true as const }));
+  expect(tryChecker(lenient, repeats, 0)).toMatchObject({ isRequired: true });
   expect(tryChecker(lenient, histories, Infinity)).toMatchObject({
     isRequired: true,
     reason: expect.stringContaining('(2 tried)') as unknown,

@@ -25,3 +25,13 @@ it.each([
     expect.objectContaining({ f, type: 'info', error: expect.stringContaining(error) as unknown }),
   );
 });
+
+it.each([
+  ['', 'unknown'],
+  [', check: () => undefined', true],
+  [', check: (text) => text', false],
+])('a request that returns a sentence needs a check: %j', async (check, expected) => {
+  const fields = `faultCommands: { backup: { request: async () => 'the backup lacks k0'${check} } }`;
+  const { valid, reason } = await testStore(folder, fields, { faults: ['backup'], timeLimitS: 6 });
+  expect(valid, reason ?? '').toBe(expected);
+});

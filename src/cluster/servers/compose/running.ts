@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path';
 
 import type { NodeId } from '../../../definitions/protocol.ts';
 import { RunError } from '../../../core/errors.ts';
-import type { ServerOptions } from '../../cluster.ts';
+import type { Doubt, ServerOptions } from '../../cluster.ts';
 import { engineDoes } from '../../docker/engine.ts';
 import { containerNameOf, type NetworkIdentity } from '../../docker/machine.ts';
 import type { Machines } from '../../docker/machines.ts';
@@ -34,6 +34,7 @@ import { loadProject } from './read.ts';
 import { checkServices, splitReplicas } from './replicas.ts';
 import { containersOf, exitFailures, keepLogs, startFailures, type ServiceContainer } from './services.ts';
 import { imageNameOf } from './source.ts';
+import { staleImages } from './stale-images.ts';
 import { storagePlan, withNamedVolumes } from './storage.ts';
 import { dockerContainers } from './exec.ts';
 
@@ -110,6 +111,11 @@ export class RunningProject {
     if (isInternal && this.#machines.engine.isPodman)
       notices.push('"internal" is not applied, since clients could not reach such a network of Podman');
     return notices.map((notice) => `compose: ${notice}`);
+  }
+
+  /** Call it after `create`, which builds a missing image. */
+  doubts(): Promise<readonly Doubt[]> {
+    return staleImages(this.#source, this.#options.deployment.module);
   }
 
   /** Creates all containers. Call it once the companions are running. */

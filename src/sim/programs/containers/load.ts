@@ -16,6 +16,7 @@ import {
   projectSource,
   type ProjectSource,
 } from '../../../cluster/servers/compose/source.ts';
+import { staleImages } from '../../../cluster/servers/compose/stale-images.ts';
 import { UsageError } from '../../../core/errors.ts';
 import { checkFields } from './fields.ts';
 import { withFirstStarts } from './first-start.ts';
@@ -24,7 +25,7 @@ import { loadedProjects, type ProjectSpec } from './spec.ts';
 import { resolveVolumes } from './volumes.ts';
 import { clientsName } from '../simulation.ts';
 
-async function resolveProject(original: ProjectSource): Promise<ProjectSpec> {
+async function resolveProject(original: ProjectSource, module: string): Promise<ProjectSpec> {
   checkLabels(original.project);
   for (const notice of [...checkFields(original.project), ...describeCommonChanges(original.project)]) announce(notice);
   const names = Object.keys(original.project.services)
@@ -72,7 +73,9 @@ async function resolveProject(original: ProjectSource): Promise<ProjectSpec> {
     announce(
       `faults of disks and power cuts don't reach these mounts once two services write to them: ${shared.join(', ')}`,
     );
-  return { containers, volumes, digests, startsAtUs: 0 };
+  // An archive does not say when it was built.
+  const doubts = process.env['CLEW_IMAGES'] ? [] : await staleImages(original, module);
+  return { containers, volumes, digests, doubts, startsAtUs: 0 };
 }
 
 /** Call it before a simulation of the project is made. Throws a UsageError for what can't be simulated. */
@@ -82,7 +85,7 @@ export async function loadContainers(compose: ComposeProject, module: string): P
   const nodes = [...compose.nodes, ...(compose.others ?? [])];
   const spec = await oncePerProcess(`${source.key} containers ${nodes.join()}`, async () => {
     checkServices(splitReplicas(source.project, nodes), nodes, compose.file);
-    return withFirstStarts(await resolveProject(source), nodes, module);
+    return withFirstStarts(await resolveProject(source, module), nodes, module);
   });
   loadedProjects.set(compose, spec);
 }

@@ -14,7 +14,7 @@ import { whyDiskUnused } from './file-systems.ts';
 import type { ProjectSpec } from './spec.ts';
 import { containerDataFiles } from '../../os/fs/data-files.ts';
 
-type ContainerMachines = Pick<ServerMachines, 'all' | 'containers' | 'digests' | 'failedServices'> & {
+type ContainerMachines = Pick<ServerMachines, 'all' | 'containers' | 'digests' | 'doubts' | 'failedServices'> & {
   readonly remove: () => void;
 };
 
@@ -80,6 +80,7 @@ export async function containerMachines(
   return {
     all: plain.map(asContainer),
     digests: project.digests,
+    doubts: project.doubts,
     failedServices: async () => bystanders.flatMap((name) => engine.failureOf(name) ?? []),
     containers: {
       bystanders: bystanders.map((name) => ({ name, assertions: assertionsAt(hostOf(name)) })),

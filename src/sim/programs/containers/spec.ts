@@ -1,5 +1,6 @@
 /** A compose project as the simulator runs it: plain data, with its images and mounts resolved. */
 
+import type { Doubt } from '../../../cluster/cluster.ts';
 import type { ComposeProject } from '../../../definitions/server.ts';
 import type { ImageDirectory, ImageNode } from '../../../cluster/images/tree.ts';
 import type { Service } from '../../../cluster/servers/compose/project.ts';
@@ -56,6 +57,7 @@ export interface ProjectSpec {
   readonly volumes: ReadonlyMap<string, VolumeSpec>;
   /** Of each image, bind mount and service. */
   readonly digests: Readonly<Record<string, string>>;
+  readonly doubts: readonly Doubt[];
   /** Files from cached first starts hold times up to this one. */
   readonly startsAtUs: number;
 }
