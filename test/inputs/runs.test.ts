@@ -20,6 +20,8 @@ it.each([
   ['slip=asserts', 1, 'an assertion failed: too few slots'],
   ['slip=throws', 2, '"invariant" threw "too few slots" at n1, which may be a violation'],
   ['slip=refused', 0, /^(?![^]*invariant-errors)/],
+  ['slip=timer', 0, /^(?![^]*invariant-errors)/],
+  ['slip=socket', 0, /^(?![^]*invariant-errors)/],
   ['slip=false', 255, '"invariant" returned false'],
   ['slip=map', 255, '"status().digest" is a Map'],
   ['silp=asserts', 2, 'has not read the setting "silp"; did you mean "slip"?'],

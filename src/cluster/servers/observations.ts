@@ -31,10 +31,11 @@ export async function invariantAt(
   }
 }
 
-/** An error of the network comes from a library, or has a cause. */
+/** An error of the network comes from a library, has a cause, or is made in the callback of a socket or a timer. */
 function isThrownIn(module: string, thrown: unknown): boolean {
   if (!(thrown instanceof Error)) return typeof thrown === 'string';
-  const [frame = ''] = /^ +at .*/m.exec(thrown.stack ?? '') ?? [];
+  const [frame = '', caller = ''] = thrown.stack?.match(/^ +at .*/gm) ?? [];
+  if (/\.emit |\.onceWrapper |Timeout\./.test(frame + caller)) return false;
   return thrown.cause === undefined && !('isRefused' in thrown) && frame.includes(`${basename(module)}:`);
 }
 

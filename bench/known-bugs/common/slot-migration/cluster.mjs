@@ -65,6 +65,7 @@ export const clusterOf = (name, migration) => ({
         await call(at, command);
         return `${command} at ${at.host}`;
       },
+      check: () => undefined,
     },
   },
   async status(node) {
