@@ -287,8 +287,7 @@ function servers(
   /** The first feature that a stand-in lacked, or a bug in `restarts`. The run has no verdict then: see `refusalOf`. */
   let refusal: UsageError | null = null;
 
-  const at = (): Site<ServerMachines> => running(site);
-  const called = (): Driver => running(driver);
+  const [at, called] = [(): Site<ServerMachines> => running(site), (): Driver => running(driver)];
   const clients = clientsOf(deployment, at, called);
   const parts = makeParts(deployment, platform.kind);
   const own = nodes.filter((node) => !neededBy(system).includes(node));

@@ -23,7 +23,7 @@ async function lastBuildOf(image: string): Promise<number> {
   const { LastTagTime: time } = fieldsOf(Metadata ?? null);
   const ms = typeof time === 'string' ? Date.parse(time) : NaN;
   // An image that was never tagged here has the year 1.
-  return ms > 0 && !String(time).startsWith('0001') ? ms : Infinity;
+  return ms > 0 ? ms : Infinity;
 }
 
 /** Only those that git tracks: the others are mostly results, such as logs and the store. */
