@@ -22,6 +22,8 @@ export interface Crash {
   readonly program?: ProgramFailure;
   /** The server had not become ready yet. */
   readonly isStarting?: true;
+  /** A node of an earlier role that was down or starting. */
+  readonly unavailable?: string;
   /** The top frames of a simulated Linux program that has had a fatal signal, or else an error that was logged just before. */
   readonly subclass?: string;
   /** All its frames. */

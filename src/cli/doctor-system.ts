@@ -1,10 +1,10 @@
 /** `clew doctor <system>`: prints each step of the check of a definition, and sets the exit code. */
 
 import { count } from '../../reports/format/values.ts';
-import { exitCodes, UsageError } from '../core/errors.ts';
+import { exitCodes, unknownName, UsageError } from '../core/errors.ts';
 import { examine, type DoctorHooks } from '../runner/doctor/examine.ts';
 import { locateField, type FieldLocation } from '../runner/doctor/locate.ts';
-import type { Fix, Step } from '../runner/doctor/steps.ts';
+import { isOrdered, orderedSteps, selectionOf, type Fix, type OrderedStep, type Step } from '../runner/doctor/steps.ts';
 import { systemModule } from '../runner/resolve/extensions.ts';
 import { isModulePath } from '../runner/resolve/module-path.ts';
 import { isRemote } from '../runner/resolve/remote-clusters.ts';
@@ -19,14 +19,23 @@ export interface LocatedStep extends Step {
 }
 
 export interface DoctorJson {
-  /** `unknown`: no step has failed, but the check was interrupted, or has judged no history. */
+  /** `unknown`: no step has failed, but the check was interrupted, or has judged no history, or none of the selected steps. */
   readonly result: 'passed' | 'failed' | 'unknown';
   readonly exitCode: number;
   readonly interrupted: boolean;
   readonly steps: readonly LocatedStep[];
 }
 
-export async function checkSystem(system: string, flags: TestFlags): Promise<void> {
+export type SystemFlags = TestFlags & { readonly from?: string; readonly only?: string };
+
+function stepNamed(name: string | undefined): OrderedStep | undefined {
+  if (name === undefined || isOrdered(name)) return name;
+  throw unknownName('step', name, orderedSteps);
+}
+
+export async function checkSystem(system: string, { from, only, ...flags }: SystemFlags): Promise<void> {
+  const [first, last] = [stepNamed(only ?? from), stepNamed(only)];
+  const isWhole = last === undefined && (first ?? 'start') === 'start';
   const { cluster = 'auto', json = false, logs = false } = flags;
   if (isRemote(cluster) && cluster !== 'kubernetes')
     throw new UsageError(
@@ -52,7 +61,7 @@ export async function checkSystem(system: string, flags: TestFlags): Promise<voi
     },
   };
   const interrupted = await interruptible(
-    (signal) => examine(toTestOptions(system, flags), { ...hooks, signal }),
+    (signal) => examine(toTestOptions(system, flags), { ...hooks, signal }, selectionOf(first, last)),
     say,
   ).then(
     () => false,
@@ -61,8 +70,8 @@ export async function checkSystem(system: string, flags: TestFlags): Promise<voi
       throw thrown;
     },
   );
-  const summary = summarize(steps, interrupted);
-  stdout.write(json ? `${JSON.stringify(summary)}\n` : `\n${describeSummary(summary)}\n`);
+  const summary = summarize(steps, interrupted, isWhole);
+  stdout.write(json ? `${JSON.stringify(summary)}\n` : `\n${describeSummary(summary, isWhole)}\n`);
   process.exitCode = summary.exitCode;
 }
 
@@ -71,8 +80,10 @@ function withLocation(step: Step, module: string): LocatedStep {
   return fix === undefined ? step : { ...step, fix: { ...fix, file: shortPath(module), ...locateField(module, fix) } };
 }
 
-function summarize(steps: readonly LocatedStep[], interrupted: boolean): DoctorJson {
-  const isChecked = !interrupted && steps.some(({ name, status }) => name === 'history' && status === 'passed');
+function summarize(steps: readonly LocatedStep[], interrupted: boolean, isWhole: boolean): DoctorJson {
+  const isEvidence = ({ name, status }: Step): boolean =>
+    isWhole ? name === 'history' && status === 'passed' : isOrdered(name) && status !== 'not-checked';
+  const isChecked = !interrupted && steps.some(isEvidence);
   const result = steps.some(({ status }) => status === 'failed') ? 'failed' : isChecked ? 'passed' : 'unknown';
   const codes = { passed: exitCodes.valid, failed: exitCodes.invalid, unknown: exitCodes.unknown };
   return { result, exitCode: interrupted ? exitCodes.crash : codes[result], interrupted, steps };
@@ -96,13 +107,19 @@ function describeStep(step: LocatedStep, { green, red, yellow, bold }: Colours):
   return joinLines(lines);
 }
 
-function describeSummary({ result, interrupted, steps }: DoctorJson): string {
+function describeSummary({ result, interrupted, steps }: DoctorJson, isWhole: boolean): string {
   const total = (status: Step['status']): number => steps.filter((step) => step.status === status).length;
   const totals = `${total('passed')} passed, ${total('failed')} failed, ${count(total('warning'), 'warning')}, ${total('not-checked')} not checked`;
+  const { name = 'start' } = steps.find(({ status }) => status === 'failed') ?? {};
+  const option = isOrdered(name) && name !== 'start' ? ` with "--from ${name}"` : '';
+  const ready =
+    total('warning') > 0
+      ? 'Read the warnings before a test with faults.'
+      : 'The definition is ready for a test with faults.';
   const conclusions = {
-    passed: 'The definition is ready for a test with faults.',
-    failed: 'Fix the first failure, and run this again: the steps that depend on it were left out.',
-    unknown: 'No history was judged, so this is no pass.',
+    passed: isWhole ? ready : 'The other steps were left out.',
+    failed: `Fix the first failure, and run this again${option}: the steps that depend on it were left out.`,
+    unknown: `${isWhole ? 'No history was judged' : 'No selected step could be checked'}, so this is no pass.`,
   };
   return `${totals}. ${interrupted ? 'Interrupted before the end.' : conclusions[result]}`;
 }

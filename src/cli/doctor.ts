@@ -1,14 +1,15 @@
 /** `clew doctor`: shows which clusters and tools work on this machine, and removes leftovers of killed runs. With a system, it checks that definition. */
 
 import { podOptionNames } from '../runner/resolve/kubernetes.ts';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import type { Leftovers } from '../cluster/docker/clean.ts';
 import { messageOf, UsageError } from '../core/errors.ts';
 import { clewCommand } from '../core/shell.ts';
 import { coloursOf, type Colours } from './colours.ts';
 import type { MachineFinding } from '../runner/doctor/machine.ts';
 import { joinLines, stderr, stdout } from './terminal.ts';
-import { optionsOf, type TestFlags } from './test.ts';
+import { optionsOf } from './test.ts';
+import type { SystemFlags } from './doctor-system.ts';
 
 /** Formats each finding with its purpose and, if it is missing, how to get it. */
 export function describeFindings(findings: readonly MachineFinding[], colours: Colours): string {
@@ -53,12 +54,14 @@ async function clean(): Promise<void> {
 /** The options of `test` that apply to the check of a definition. */
 const sharedOptions = ['workload', 'nodes', 'set', 'seed', 'logs', 'json'];
 
-type DoctorFlags = TestFlags & { readonly clean?: boolean; readonly remove?: string };
+type DoctorFlags = SystemFlags & { readonly clean?: boolean; readonly remove?: string };
 
 export function doctorCommand(): Command {
   const command = new Command('doctor')
     .argument('[system]', 'the definition to check: the path of a module, a bundled server, or a compose file')
-    .option('--cluster <kind>', 'netns, docker, sim or kubernetes (default: real processes, as in a test)');
+    .option('--cluster <kind>', 'netns, docker, sim or kubernetes (default: real processes, as in a test)')
+    .option('--from <step>', 'begin at this step, such as the one that failed')
+    .addOption(new Option('--only <step>', 'run only this step').conflicts('from'));
   for (const [name, option] of optionsOf())
     if (sharedOptions.includes(option.name()) || podOptionNames.some((one) => one === name)) command.addOption(option);
   return command

@@ -27,6 +27,13 @@ export function roleOf(system: object, node: string): string | undefined {
   return name !== undefined && Object.hasOwn(rolesOf(system), name) ? name : undefined;
 }
 
+/** Those of `nodes` whose roles start before that of `node`. */
+export function inEarlierRoles(system: object, node: string, nodes: readonly string[]): readonly string[] {
+  const roles = Object.keys(rolesOf(system));
+  const earlier = roles.slice(0, Math.max(0, roles.indexOf(roleOf(system, node) ?? '')));
+  return nodes.filter((one) => earlier.includes(roleOf(system, one) ?? ''));
+}
+
 /** The definition as it applies to this node: the fields of its role replace those of the system. */
 export function definitionAt<System extends object>(system: System, node: string): System {
   const role = rolesOf(system)[roleOf(system, node) ?? ''];

@@ -23,7 +23,7 @@ const flagsBy = {
     --max-timeout-delay --variations --bisect --futures --at --node --disk --debugger --process --symbols --artifact --ci
     --build --remove --proxy --bin --node-count --latency --latency-dist --nemesis-interval --topology --availability
     --key-count --max-txn-length --max-writes-per-key --test-count --nodes-file --username --password --ssh-private-key
-    --requests --deviations --depth --crashes --timers --slow-syncs --after`,
+    --requests --deviations --depth --crashes --timers --slow-syncs --after --from --only`,
 };
 
 const treatmentOf = (command: string, flag: string): string | undefined =>

@@ -63,7 +63,7 @@ export interface Software<Own extends Machines = Machines> {
     program: string,
     how: string,
     node: NodeId,
-  ): { readonly exit: string; readonly crash: string | null } & Pick<NodeEvent, 'isStarting'>;
+  ): { readonly exit: string; readonly crash: string | null } & Pick<NodeEvent, 'isStarting' | 'unavailable'>;
   /** Called for an unexpected end. Returns true if the software restarts the node, and the end is no crash. */
   restarts?(node: NodeId, how: string): boolean;
   /** The patterns of the node's log files. */

@@ -1,7 +1,8 @@
 /** Starts the programs of servers, and decides whether an exit is a crash. */
 
 import type { NodeId } from '../../definitions/protocol.ts';
-import { programsOf, type Program } from '../../definitions/server.ts';
+import { inEarlierRoles } from '../../definitions/roles.ts';
+import { programsOf, type Program, type ServerSystem } from '../../definitions/server.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { restartProbe, versionProbe } from '../../core/roles.ts';
@@ -11,6 +12,7 @@ import type { Site, Software } from '../machines/software.ts';
 import { whileStarting } from '../../core/printed.ts';
 import type { Members } from './members.ts';
 import type { Parts } from './parts.ts';
+import { inRoleOrder } from './role-order.ts';
 import type { Starts } from './starts.ts';
 import type { Supervisor } from './supervisor.ts';
 import { crashOutput, isAbnormalExit, describeOutput, type CrashOutput } from '../../core/crash-output.ts';
@@ -18,6 +20,7 @@ import type { Doubt } from '../cluster.ts';
 import type { GroupRestarts } from './group-restarts.ts';
 
 interface LifecycleOptions {
+  readonly system: ServerSystem;
   readonly site: () => Site<ServerMachines>;
   readonly parts: Parts;
   readonly members: Members;
@@ -54,6 +57,7 @@ const doubtAboutCrash = (node: NodeId, status: string, output: CrashOutput): Dou
 });
 
 export function lifecycle({
+  system,
   site,
   parts,
   members,
@@ -125,7 +129,9 @@ export function lifecycle({
         members.mayEnd(node) && !isAbnormalExit(how, site().look(node).printed)
           ? null
           : `${name} ended by itself with ${how}${isStarting ? whileStarting : ''}`;
-      return { exit: `${name}: ${how}`, crash, ...(isStarting && { isStarting }) };
+      const nodes = site().machines.all.map((machine) => machine.name);
+      const unavailable = inEarlierRoles(system, node, nodes).find((one) => starts.stateOf(one).is !== 'ready');
+      return { exit: `${name}: ${how}`, crash, ...(isStarting && { isStarting }), ...omitUndefined({ unavailable }) };
     },
     restarts(node, how) {
       if (supervisor.exited(node)) return true;
@@ -146,6 +152,7 @@ export function lifecycle({
       const isSupervised = restartCounts.has(node) && !members.mayEnd(node) && (status !== 'down' || isRestarting);
       return isSupervised ? (lastStarts.get(node) ?? null) : null;
     },
-    faults: (control) => groups.faults(members.faults(supervisor.faults(control))),
+    faults: (control) =>
+      inRoleOrder(groups.faults(members.faults(supervisor.faults(control))), { system, site, starts }),
   };
 }

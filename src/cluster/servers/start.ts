@@ -6,6 +6,7 @@ import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { ServiceFailed, type ServerMachine, type ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
 import type { Driver } from './calls.ts';
+import { errorWatch, slowStartMs } from './error-watch.ts';
 import type { ClientMethods, Inspected } from './open-clients.ts';
 import type { Parts } from './parts.ts';
 import type { Starts } from './starts.ts';
@@ -22,8 +23,6 @@ import { describeStartFault, injectStartFault } from './start-fault.ts';
 import { deadlineIn, type Deadline } from '../timeouts.ts';
 
 const askEveryMs = 50;
-/** After this long, the user is shown why a node is not ready yet, and again whenever the time has doubled. */
-const slowStartMs = 10_000;
 /**
  * This many TypeErrors from `client` are a bug in the definition: the servers are ready, and waiting would not help.
  */
@@ -184,7 +183,12 @@ async function untilReady(options: StartOptions, machine: ServerMachine, deadlin
   const { site, starts, driver, startsWithinMs } = options;
   const { name } = machine;
   await driver;
-  const showError = errorWatch(site, `${name} is not ready yet`, startsWithinMs);
+  const showError = errorWatch({
+    clock: site.clock,
+    say: site.waiting.say,
+    state: `${name} is not ready yet (startsWithinS: ${startsWithinMs / 1000})`,
+    lastLine: () => site.look(name).printed.last.at(-1),
+  });
   const onError = (error: string): void => {
     throwIfHopeless(options, error);
     const { isRestarting, starts: attempts, printed } = site.look(name);
@@ -197,34 +201,12 @@ async function untilReady(options: StartOptions, machine: ServerMachine, deadlin
   await starts.untilReady(name, { pauseMs: askEveryMs, onError });
 }
 
-/**
- * Returns a function that takes each error of a check that is retried, and shows some to the user.
- * A slow server also gives the same error for long, so that is no reason to give up.
- */
-function errorWatch({ clock, waiting }: Site<ServerMachines>, state: string, timeoutMs: number) {
-  const beganMs = clock.now();
-  let hintAfterMs = slowStartMs;
-  let last = { pattern: '', sinceMs: beganMs };
-  return (thrown: unknown): void => {
-    const nowMs = clock.now();
-    // Addresses, times and request numbers vary between attempts.
-    const pattern = messageOf(thrown).replaceAll(/\d+/g, '0');
-    if (pattern !== last.pattern) last = { pattern, sinceMs: nowMs };
-    const sameMs = nowMs - last.sinceMs;
-    if (nowMs - beganMs > hintAfterMs) {
-      hintAfterMs *= 2;
-      const checks =
-        sameMs < slowStartMs / 2 ? 'the last check' : `for ${Math.round(sameMs / 1000)} s, every check has`;
-      waiting.say?.(`${state} (startsWithinS: ${timeoutMs / 1000}); ${checks} failed with: ${messageOf(thrown)}`);
-    }
-  };
-}
-
 /** Returns the client's method names, as soon as a client can be opened at any node. */
 async function findMethods(options: StartOptions, driver: Driver, deadline: Deadline): Promise<ClientMethods> {
   const { system, site, parts, startsWithinMs, connectsWithinMs } = options;
   const all = site.machines.all.filter((one) => !parts.of(one).isNeeded && parts.of(one).runs.hasClients !== false);
-  const showError = errorWatch(site, 'no client can connect yet', startsWithinMs);
+  const state = `no client can connect yet (startsWithinS: ${startsWithinMs / 1000})`;
+  const showError = errorWatch({ clock: site.clock, say: site.waiting.say, state });
   let bugs = 0;
   for (let attempt = 0; ; attempt++) {
     const node = all[attempt % all.length]?.name ?? '';

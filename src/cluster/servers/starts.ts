@@ -39,6 +39,7 @@ export class Starts implements NodeStarts {
   readonly #options: StartsOptions;
   readonly #latest = new Map<NodeId, Start>();
   readonly #served = new Set<NodeId>();
+  readonly #firstTookMs = new Map<NodeId, number>();
   /** The nodes whose disks lack what `afterStart` has done. */
   readonly #wiped = new Set<NodeId>();
 
@@ -66,6 +67,11 @@ export class Starts implements NodeStarts {
   /** Whether the node has been ready since the cluster's start. */
   hasServed(node: NodeId): boolean {
     return this.#served.has(node);
+  }
+
+  /** How long the node took to become ready in the cluster's start. */
+  firstTookMs(node: NodeId): number {
+    return this.#firstTookMs.get(node) ?? 0;
   }
 
   /** Makes the node's next start a part of the cluster's start again. */
@@ -128,6 +134,7 @@ export class Starts implements NodeStarts {
     }
     if (!isStarting || this.#latest.get(node) !== start) return true;
     start.tookMs = site().clock.now() - start.sinceMs;
+    if (!start.isPolled) this.#firstTookMs.set(node, start.tookMs);
     this.#served.add(node);
     onReady(node);
     return true;

@@ -5,6 +5,7 @@
 
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { cutoffVerdict } from './cutoff.ts';
+import { addFieldAdvice } from './field-advice.ts';
 import { finalReadsVerdict } from './final-reads.ts';
 import type { FinishedRun } from './finished-run.ts';
 import { addErrorCheckers, addHistoryCheckers } from './check-history.ts';
@@ -55,6 +56,7 @@ const checkTable: readonly (SingleCheck | ResultsUpdate)[] = [
   { name: 'error-rate', check: ({ watchers }) => watchers.service.reliability.verdict() },
   // Each check that has a time limit belongs above this row.
   { name: 'limit-advice', update: addLimitAdvice },
+  { name: 'field-advice', applies: ({ supports }) => supports.runPrograms, update: addFieldAdvice },
   { name: 'generator-advice', update: addGeneratorAdvice },
   { name: 'interrupted', applies: ({ hooks }) => hooks.signal?.aborted === true, check: () => interrupted },
   { name: 'machine', applies: ({ cluster }) => cluster.kind !== 'sim', update: excuseStarvation },

@@ -160,7 +160,7 @@ const detected = (name: StepName, change: string, { valid, reason = '' }: Verdic
 
 const strongerWorkload: Fix = {
   field: 'workloads',
-  advice: `write "workloads: ['append']", whose reads show every earlier update`,
+  advice: `the workload may be too weak to show that. If the system can keep lists, try "workloads: ['append']", whose reads show every earlier update`,
 };
 
 /** A weak guarantee forbids losses too. A service's model forbids only what its operations can show. */

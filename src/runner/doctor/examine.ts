@@ -1,7 +1,7 @@
 /**
- * Checks a definition step by step, on two clusters in turn. The first has no faults, and gives the history for the
- * controls. The second stands for the first with wiped disks, which works on every platform, and then loses a node of each role.
- * A definition with a second version gets a third cluster, which is upgraded.
+ * Checks a definition step by step, on several clusters in turn. The first has no faults, and gives the history for the
+ * controls. All nodes of the second crash at once. The third stands for the first with wiped disks, which works on every
+ * platform, and then loses a node of each role. A definition with a second version gets one more, which is upgraded.
  */
 
 import { withoutCheck } from '../plan/rules.ts';
@@ -19,7 +19,7 @@ import { createRun } from '../execute/create-run.ts';
 import { loadAnySystem } from '../resolve/extensions.ts';
 import type { RunHooks } from '../execute/run-events.ts';
 import { prepareTest } from '../run-test.ts';
-import { clusterOf, disksFor } from '../build/create-cluster.ts';
+import { capabilitiesOn, clusterOf, disksFor } from '../build/create-cluster.ts';
 import { reportFailedStart, describeMachines, startCluster } from '../execute/start-cluster.ts';
 import type { TestOptions } from '../resolve/test-options.ts';
 import type { PlannedRun } from '../plan/test-plan.ts';
@@ -27,14 +27,30 @@ import { checkErrors, checkMethods } from './clients.ts';
 import { checkHistory, droppedWrite, recordBaseline, staleRead, wipedDisks, type Baseline } from './controls.ts';
 import { checkGroup } from './failovers.ts';
 import { checkAgreement, checkFunctions, checkStatus, watchDigests } from './observers.ts';
-import { Session } from './session.ts';
-import { failed, passed, seconds, skipped, type Fix, type Step } from './steps.ts';
+import { canReadAgain, Session } from './session.ts';
+import {
+  failed,
+  isOrdered,
+  passed,
+  seconds,
+  selectionOf,
+  skipped,
+  type Fix,
+  type Selection,
+  type Step,
+  type StepName,
+} from './steps.ts';
 import { neverChecked } from '../../../checkers/checks.ts';
 import { unusedDeclarations } from '../resolve/declarations.ts';
 import { canUpgrade } from '../../../nemesis/faults/upgrade.ts';
 import { checkPods, stepOfMissingRights } from './kubernetes.ts';
 import { AgentFailed } from '../../cluster/cluster.ts';
 import { checkFullOutage } from './full-outage.ts';
+import type { FaultKind } from '../../../nemesis/fault.ts';
+import { power } from '../../../nemesis/faults/power.ts';
+import { adviceOnExit, type CrashKind } from '../check/field-advice.ts';
+import { checkDurability, survivesOutage, whyNoDurability } from './durability.ts';
+import { checkStartOrder } from './start-order.ts';
 import { checkUpgrade } from './upgrade.ts';
 
 export interface DoctorHooks extends Pick<RunHooks, 'observer' | 'onEvent'> {
@@ -45,6 +61,7 @@ export interface DoctorHooks extends Pick<RunHooks, 'observer' | 'onEvent'> {
 interface Examination extends PlannedRun {
   readonly system: ServerSystem;
   readonly hooks: DoctorHooks;
+  readonly wants: Selection;
   /** Returns false if one of the steps has failed. */
   readonly report: (...steps: readonly Step[]) => boolean;
 }
@@ -53,12 +70,13 @@ const controls = ['dropped-write', 'stale-read', 'wiped-disks'] as const;
 
 /**
  * Reports each step as it ends, and removes its clusters whatever happens. Rejects with a UsageError for wrong options, and
- * with the signal's reason after an abort.
+ * with the signal's reason after an abort. A step that only prepares one that the caller `wants` is reported if it fails.
  */
-export async function examine(options: TestOptions, hooks: DoctorHooks): Promise<void> {
+export async function examine(options: TestOptions, hooks: DoctorHooks, wants = selectionOf()): Promise<void> {
   const report: Examination['report'] = (...steps) => {
     hooks.signal.throwIfAborted();
-    for (const step of steps) hooks.onStep(step);
+    for (const step of steps)
+      if (step.status === 'failed' || !isOrdered(step.name) || wants(step.name)) hooks.onStep(step);
     return steps.every(({ status }) => status !== 'failed');
   };
   const loaded = await loadAnySystem(options.system).catch((thrown: unknown) => {
@@ -101,7 +119,7 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
   });
   for (const [reason, fields] of Map.groupBy(neverChecked(unused), (field) => field.reason))
     report(skipped('fields', `${fields.map(({ name }) => name).join(', ')}: ${reason}`));
-  const examination = { ...planned, system, hooks, report };
+  const examination = { ...planned, system, hooks, report, wants };
   if (underTest.workload.name === testsWorkload) {
     await onCluster(examination, 'start', async (session) => {
       const reason = "the project's test commands make and judge their own calls";
@@ -110,43 +128,87 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
     });
     return;
   }
-  const baseline = await onCluster(examination, 'start', (session) => withoutFaults(examination, session));
+  await withClients(examination);
+}
+
+async function withClients(examination: Examination): Promise<void> {
+  const { underTest, system, report, wants } = examination;
+  const needsBaseline = wants('start', 'stale-read') || wants('wiped-disks');
+  const baseline = needsBaseline
+    ? await onCluster(examination, 'start', (session) => withoutFaults(examination, session))
+    : undefined;
   if (baseline === null) return;
-  report(droppedWrite(baseline), staleRead(baseline));
+  if (baseline !== undefined) report(droppedWrite(baseline), staleRead(baseline));
   if (underTest.pods !== undefined) {
-    report(
-      ...(['errors', 'wiped-disks', 'kill'] as const).map((name) => skipped(name, 'doctor injects no fault into pods')),
-    );
+    const withFault = ['errors', 'durability', 'wiped-disks', 'kill'] as const;
+    report(...withFault.map((name) => skipped(name, 'doctor injects no fault into pods')));
     return;
   }
-  await onCluster(examination, 'wiped-disks', async (session) => {
-    report(await wipedDisks(baseline, session));
-    await withFaults(examination, session);
-  });
-  if (canUpgrade(system))
+  const lostAt = wants('durability') ? await withOutages(examination) : 'none';
+  if (lostAt === null) return;
+  if (wants('wiped-disks', 'start-order'))
+    await onCluster(examination, baseline === undefined ? 'start' : 'wiped-disks', async (session) => {
+      if (baseline !== undefined) report(await wipedDisks(baseline, session));
+      // A node without its data need not recover.
+      if (lostAt === 'kill')
+        report(skipped('kill', 'the data does not survive a kill; "--from kill" goes on all the same'));
+      else await withFaults(examination, session);
+    });
+  if (canUpgrade(system) && wants('upgrade', 'rollback'))
     await onCluster(examination, 'upgrade', async (session) => {
-      for await (const step of checkUpgrade(session)) report(step);
+      for await (const step of checkUpgrade(session)) if (!report(step) || !wants('rollback')) break;
     });
 }
 
-/** Null if later steps would only repeat a failure. */
-async function withoutFaults({ report, underTest }: Examination, session: Session): Promise<Baseline | null> {
-  report(...(await checkStatus(session)));
+/** Null if later steps would only repeat a failure, or if none is wanted. */
+async function withoutFaults({ report, underTest, wants }: Examination, session: Session): Promise<Baseline | null> {
+  if (wants('status')) report(...(await checkStatus(session)));
+  if (!wants('methods', 'rollback')) return null;
   const checkDigests = await watchDigests(session);
   const methods = await checkMethods(session);
-  if (!report(...checkExits(session), ...methods)) {
+  if (!report(...checkExits(session), ...methods) || !wants('functions', 'rollback')) {
     await checkTeardown(report, session);
     return null;
   }
-  report(...(await checkFunctions(session)), ...(await checkDigests()));
+  if (wants('functions')) report(...(await checkFunctions(session)));
+  if (wants('replicas')) report(...(await checkDigests()));
   const baseline = await recordBaseline(session);
   const isValid = report(checkHistory(baseline));
-  report(await checkAgreement(session));
+  if (wants('replicas')) report(await checkAgreement(session));
   const hasNoExits = report(...checkExits(session));
   // The next step kills all nodes.
   await checkTeardown(report, session);
-  const hasRightErrors = underTest.pods !== undefined || report(await checkErrors(session));
+  const hasRightErrors = underTest.pods !== undefined || !wants('errors') || report(await checkErrors(session));
   return hasRightErrors && isValid && hasNoExits ? baseline : null;
+}
+
+/** Resolves to the crash that the data has not survived, and to null if a cluster did not start. */
+async function withOutages(examination: Examination): Promise<CrashKind | 'none' | null> {
+  const { plan, underTest, system, report } = examination;
+  const reason = whyNoDurability(system, examination);
+  if (reason !== null) {
+    report(skipped('durability', reason));
+    return 'none';
+  }
+  const claimed = (['kill', 'power'] as const).filter((kind) => survivesOutage(system, kind));
+  const disksOf = (kinds: readonly CrashKind[]) => (kinds.includes('power') ? [power] : []);
+  const capabilities = await capabilitiesOn(plan, underTest, disksOf(claimed));
+  const kinds = claimed.filter((kind) => capabilities[kind] === true);
+  for (const some of canReadAgain(underTest.workload) && kinds.length > 0 ? [kinds] : kinds.map((kind) => [kind])) {
+    const check = async (session: Session) => {
+      for (const kind of some) {
+        const step = await checkDurability(session, kind);
+        report(step);
+        if (step.status !== 'passed') return step.status === 'warning' ? kind : 'none';
+      }
+      return 'passed';
+    };
+    const result = await onCluster(examination, 'durability', check, disksOf(some));
+    if (result !== 'passed') return result;
+  }
+  for (const kind of claimed)
+    if (!kinds.includes(kind)) report(skipped('durability', `${kind}: ${capabilities[kind]}`));
+  return 'none';
 }
 
 async function checkTeardown(report: Examination['report'], { cluster }: Session): Promise<void> {
@@ -155,10 +217,10 @@ async function checkTeardown(report: Examination['report'], { cluster }: Session
   });
 }
 
-async function withFaults({ report }: Examination, session: Session): Promise<void> {
+async function withFaults({ report, wants }: Examination, session: Session): Promise<void> {
   let hasFailed = false;
-  for (const group of session.groups()) {
-    for await (const step of checkGroup(session, group)) {
+  for (const group of wants('kill', 'restart') ? session.groups() : []) {
+    for await (const step of checkGroup(session, group, wants)) {
       hasFailed ||= step.status === 'failed';
       if (report(step) || step.name !== 'restart') continue;
       // The exit of a node of another group may be why clients are not served.
@@ -169,32 +231,49 @@ async function withFaults({ report }: Examination, session: Session): Promise<vo
   }
   // A mistake in the client would look like a cluster that stays down.
   if (hasFailed) return;
-  for (const group of session.groups()) {
-    const step = await checkFullOutage(session, group);
-    if (step !== null && !report(step, ...checkExits(session))) return;
-  }
+  const checks = [
+    ...(wants('full-outage') ? [checkFullOutage] : []),
+    ...(wants('start-order') ? [checkStartOrder] : []),
+  ];
+  for (const check of checks)
+    for (const group of session.groups()) {
+      const step = await check(session, group);
+      if (
+        !report(
+          ...(step === null ? [] : [step]),
+          ...checkExits(session, [], check === checkStartOrder ? 'start-order' : 'exits'),
+        )
+      )
+        return;
+    }
 }
 
-function checkExits({ run, system }: Session, reported: readonly string[] = []): readonly Step[] {
+function checkExits(
+  { run, system }: Session,
+  reported: readonly string[] = [],
+  name: StepName = 'exits',
+): readonly Step[] {
   const crash = run.watchers.failures.crashes.find(({ node }) => !reported.includes(node));
   if (crash === undefined) return [];
+  const ofRoles = adviceOnExit(system, crash);
   const advice =
+    ofRoles ??
     'the server has to stay in the foreground. If it exits on purpose, for a supervisor to restart it, add "restarts: true"';
-  return [
-    failed('exits', `${crash.node}: ${crash.message}`, { field: 'run', group: roleOf(system, crash.node), advice }),
-  ];
+  const fix = { field: ofRoles === undefined ? 'run' : 'restarts', group: roleOf(system, crash.node), advice };
+  return [failed(name, `${crash.node}: ${crash.message}`, fix)];
 }
 
 /** Null if the cluster does not start, which fails the step `name`. */
 async function onCluster<Result>(
-  { plan, underTest, system, hooks, report }: Examination,
-  name: 'start' | 'wiped-disks' | 'upgrade',
+  { plan, underTest, system, hooks, report, wants }: Examination,
+  name: 'start' | 'durability' | 'wiped-disks' | 'upgrade',
   work: (session: Session) => Promise<Result>,
+  faults: readonly FaultKind[] = [],
 ): Promise<Result | null> {
   const cluster = await clusterOf(plan, underTest, {
     runId: `doctor-${randomUUID().slice(0, 8)}`,
     directory: null,
-    ...disksFor([]),
+    ...disksFor(faults),
   });
   // The doctor samples the digests in a step of its own.
   const run = createRun(withoutCheck(plan, 'digest-changes'), underTest, cluster, hooks);
@@ -204,7 +283,8 @@ async function onCluster<Result>(
       try {
         await startCluster(run, { signal: hooks.signal });
       } catch (thrown) {
-        const detail = `${name === 'start' ? '' : 'a second start failed, perhaps on files outside node.directory: '}${messageOf(thrown)}`;
+        const isFirst = name === 'start' || !wants('start');
+        const detail = `${isFirst ? '' : 'a second start failed, perhaps on files outside node.directory: '}${messageOf(thrown)}`;
         if (thrown instanceof StartFailed) report(failed(name, detail, startFix(system, thrown.step)));
         else if (thrown instanceof AgentFailed) report({ name: 'agent-image', status: 'failed', detail });
         else if (thrown instanceof RunError || thrown instanceof UsageError)

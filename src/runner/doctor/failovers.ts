@@ -5,11 +5,12 @@ import { edgesOf } from '../../../nemesis/topology.ts';
 import type { NodeId } from '../../definitions/protocol.ts';
 import { definitionAt } from '../../definitions/roles.ts';
 import type { Runs } from '../../definitions/server.ts';
+import { errorWatch } from '../../cluster/servers/error-watch.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import { isChecked, isClaimed } from '../resolve/claims.ts';
 import { shardsLedBy } from './observers.ts';
 import { isOk, type CompletedCall, type MachineGroup, type Session } from './session.ts';
-import { failed, passed, seconds, skipped, warning, type Fix, type Step } from './steps.ts';
+import { failed, passed, seconds, skipped, warning, type Fix, type Selection, type Step } from './steps.ts';
 import { watchFunctions } from './dead-node.ts';
 
 /** Waits beyond the definition's limit, and beyond common leases, so that the advice can name a limit that works. */
@@ -36,10 +37,14 @@ interface Victim {
 }
 
 /** The caller has to stop at a failed restart, since the cluster then lacks a node. */
-export async function* checkGroup(session: Session, group: MachineGroup): AsyncGenerator<Step> {
+export async function* checkGroup(session: Session, group: MachineGroup, wants: Selection): AsyncGenerator<Step> {
   const { faults } = session.cluster;
   const hasPeers = peersOf(session, group).length > 1;
-  const warmUpMs = hasPeers ? Math.min(session.recoveryMs, warmUpMaxMs) : 0;
+  const isOwed = isChecked(session.system, 'majority-progress');
+  if (hasPeers && !isOwed)
+    yield skipped('failover', '"claims" lacks \'majority-progress\', so it promises no failover');
+  const failsOver = hasPeers && isOwed && wants('failover');
+  const warmUpMs = failsOver ? Math.min(session.recoveryMs, warmUpMaxMs) : 0;
   await session.poll(warmUpMs, () => Promise.resolve(session.nowMs() >= warmUpMs), Boolean);
   await untilServed(session);
   const victim = await victimOf(session, group);
@@ -47,7 +52,7 @@ export async function* checkGroup(session: Session, group: MachineGroup): AsyncG
   const whyNoKill = whyNot(session, 'kill', node);
   if (whyNoKill !== null) {
     yield skipped('kill', `${node}: ${whyNoKill}`);
-    if (!hasPeers || whyNot(session, 'partition', node) !== null) return;
+    if (!failsOver || whyNot(session, 'partition', node) !== null) return;
     await faults.cut(edgesOf(node, session.cluster.nodes));
     yield await failover(session, victim, 'cut off');
     await faults.cut([]);
@@ -57,7 +62,7 @@ export async function* checkGroup(session: Session, group: MachineGroup): AsyncG
   await faults.kill(node);
   const [killed, takeover] = await Promise.all([
     checkKilled(session, victim),
-    hasPeers ? failover(session, victim, 'killed') : null,
+    failsOver ? failover(session, victim, 'killed') : null,
   ]);
   yield killed;
   if (takeover !== null) yield takeover;
@@ -115,7 +120,12 @@ function readinessOf(session: Session, { group, node }: Victim): Pick<Runs, 'rea
 }
 
 /** Runs the workload until it succeeds at one of `nodes`. Returns the time of that, or null. */
-export async function untilServed(session: Session, nodes = session.run.plan.nodes, timeoutMs = patienceMs(session)) {
+export async function untilServed(
+  session: Session,
+  nodes = session.run.plan.nodes,
+  timeoutMs = patienceMs(session),
+  hasFailed = () => false,
+) {
   if (!hasClients(session)) return { atMs: session.nowMs(), error: '' };
   const { updates, needs = [], compoundOperations = {} } = session.run.underTest.workload;
   const successOf = (calls: readonly CompletedCall[]): CompletedCall | undefined => {
@@ -127,10 +137,16 @@ export async function untilServed(session: Session, nodes = session.run.plan.nod
       return updates === undefined ? missing.size === 0 : session.isUpdate(call.invocation);
     });
   };
-  const calls = await session.load(timeoutMs, (made) => successOf(made) !== undefined);
+  const errorOf = (calls: readonly CompletedCall[]): string =>
+    calls.findLast((call) => !isOk(call) && nodes.includes(call.node))?.completion.error ?? 'no response';
+  const showError = errorWatch({ clock: session.cluster.clock, say: session.run.say, state: 'no update succeeds yet' });
+  const calls = await session.load(timeoutMs, (made) => {
+    if (successOf(made) !== undefined || hasFailed()) return true;
+    showError(errorOf(made));
+    return false;
+  });
   const success = successOf(calls);
-  const error = calls.findLast((call) => !isOk(call) && nodes.includes(call.node))?.completion.error ?? 'no response';
-  return { atMs: success === undefined ? null : success.completion.time / 1e6, error };
+  return { atMs: success === undefined ? null : success.completion.time / 1e6, error: errorOf(calls) };
 }
 
 async function checkKilled(session: Session, victim: Victim): Promise<Step> {
@@ -186,7 +202,6 @@ async function failover(session: Session, { group, node, shards }: Victim, how: 
       const advice = 'connect to node.host, and not to a fixed node';
       return failed('failover', `${detail}, although another node leads`, { field: 'client', advice });
     }
-    if (!isChecked(system, 'majority-progress')) return skipped('failover', `${detail}; "claims" promises no failover`);
     const isPromised = isClaimed(system, 'majority-progress') && peersOf(session, group).length >= 3;
     const advice = [
       `if a new follower can't vote or take over at once, wait for that in "ready" or "setup"`,
@@ -240,15 +255,18 @@ async function restart(session: Session, victim: Victim): Promise<Step> {
     const others =
       'If it is only slow, set "startsWithinS". If it needs a step after every start, add "afterEachStart"';
     if ((await untilServed(session, [node], session.recoveryMs)).atMs === null)
-      return failed('restart', detail, { ...fix, advice: `${fix.advice}. ${others}` });
+      return {
+        ...failed('restart', detail, { ...fix, advice: `${fix.advice}. ${others}` }),
+        logs: lastLinesOf(session, [node]),
+      };
     const advice = 'its clients are served, so let "ready" accept a node whose role has changed';
     return warning('restart', detail, { ...fix, field: 'ready', advice });
   }
   const { atMs, error } = await untilServed(session);
   if (atMs === null) {
     const detail = `no update succeeded within ${seconds(timeoutMs)} after the restart of ${node}: ${error}`;
-    const advice = `the node must keep its data, and the others must reconnect. If that takes longer, ${longerLimit(timeoutMs).advice}`;
-    return failed('restart', detail, { ...fix, advice });
+    const advice = `check that the node keeps its data, and that the others reconnect. If that takes longer, ${longerLimit(timeoutMs).advice}`;
+    return { ...failed('restart', detail, { ...fix, advice }), logs: lastLinesOf(session, [node]) };
   }
   const unserved = await session.untilAllServed();
   if (unserved !== null) return failed('restart', `after the restart of ${node}, ${unserved}`, fix);

@@ -6,10 +6,12 @@ import type { Json, NodeId } from '../../definitions/protocol.ts';
 import { roleOf } from '../../definitions/roles.ts';
 import { neededBy, type ServerSystem } from '../../definitions/server.ts';
 import { NoAnswer, type Cluster } from '../../cluster/cluster.ts';
+import { errorWatch } from '../../cluster/servers/error-watch.ts';
 import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { Operation } from '../../history/operation.ts';
 import { withMethods } from '../../workloads/methods.ts';
+import type { Workload } from '../../workloads/workload.ts';
 import { Clients } from '../execute/clients/clients.ts';
 import { clientOptions } from '../execute/clients/options.ts';
 import { SteadyLoad } from '../execute/clients/steady-load.ts';
@@ -108,12 +110,18 @@ export class Session {
   async untilReady(node: NodeId, timeoutMs: number, hasFailed: () => boolean): Promise<string | null> {
     const deadline = this.nowMs() + timeoutMs;
     let lastError = 'it has exited';
+    const showError = errorWatch({
+      clock: this.cluster.clock,
+      say: this.run.say,
+      state: `${node} is not ready yet`,
+      lastLine: () => this.run.watchers.lastLines.lines().findLast((line) => line.node === node)?.text,
+    });
     const isReady = await this.cluster.starts?.untilReady(node, {
       hasEnded: () => {
         this.run.hooks.signal?.throwIfAborted();
         return hasFailed() || this.nowMs() > deadline;
       },
-      onError: (error) => (lastError = error),
+      onError: (error) => showError((lastError = error)),
     });
     return isReady === false ? lastError : null;
   }
@@ -250,5 +258,9 @@ export class Session {
     };
   }
 }
+
+/** The final reads of other workloads can't be repeated: they drain a queue, or end a stream. */
+export const canReadAgain = ({ reads, background }: Workload): boolean =>
+  reads !== undefined && reads.needsFinalReads !== true && background === undefined;
 
 export const isOk = ({ completion }: CompletedCall): boolean => completion.type === 'ok';

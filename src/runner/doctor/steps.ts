@@ -2,7 +2,32 @@
 
 import type { Run } from '../execute/run.ts';
 
+/** The steps that `--only` and `--from` take, in the order in which they run. */
+export const orderedSteps = [
+  'start',
+  'status',
+  'methods',
+  'functions',
+  'history',
+  'replicas',
+  'errors',
+  'dropped-write',
+  'stale-read',
+  'durability',
+  'wiped-disks',
+  'kill',
+  'failover',
+  'restart',
+  'full-outage',
+  'start-order',
+  'upgrade',
+  'rollback',
+] as const;
+
+export type OrderedStep = (typeof orderedSteps)[number];
+
 export type StepName =
+  | OrderedStep
   | 'definition'
   | 'pods'
   | 'rights'
@@ -10,24 +35,18 @@ export type StepName =
   | 'faults'
   | 'agent-image'
   | 'fields'
-  | 'start'
-  | 'status'
-  | 'methods'
-  | 'functions'
-  | 'history'
-  | 'replicas'
   | 'teardown'
-  | 'errors'
-  | 'dropped-write'
-  | 'stale-read'
-  | 'wiped-disks'
-  | 'kill'
-  | 'failover'
-  | 'restart'
-  | 'full-outage'
-  | 'upgrade'
-  | 'rollback'
   | 'exits';
+
+/** Whether a step from `first` to `last` was selected. */
+export type Selection = (first: OrderedStep, last?: OrderedStep) => boolean;
+
+export const selectionOf =
+  (from: OrderedStep = 'start', to: OrderedStep = 'rollback'): Selection =>
+  (first, last = first) =>
+    orderedSteps.indexOf(from) <= orderedSteps.indexOf(last) && orderedSteps.indexOf(first) <= orderedSteps.indexOf(to);
+
+export const isOrdered = (name: string): name is OrderedStep => orderedSteps.some((one) => one === name);
 
 export interface Fix {
   /** The field to add or change. A method of the clients is `client.read`. */

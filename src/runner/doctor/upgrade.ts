@@ -7,7 +7,7 @@ import { shutdownGraceMs, type NodeVersions, type Version } from '../../cluster/
 import { machinesOf } from '../../store/plan.ts';
 import { objectionTo } from './controls.ts';
 import { startPatienceMs, patienceMs, untilServed } from './failovers.ts';
-import type { Session } from './session.ts';
+import { canReadAgain, type Session } from './session.ts';
 import { failed, passed, seconds, skipped, type Step } from './steps.ts';
 import { shortCrash } from '../../../reports/run/short-reason.ts';
 
@@ -52,9 +52,7 @@ async function changeAll(session: Session, nodes: readonly NodeId[], to: Version
     const problem = await change(session, versions, node, to);
     if (problem !== null) return failure(problem, node);
   }
-  // The final reads of other workloads can't be repeated: they drain a queue, or end a stream.
-  const { reads, background } = run.underTest.workload;
-  const mayRead = isLast || (reads !== undefined && reads.needsFinalReads !== true && background === undefined);
+  const mayRead = isLast || canReadAgain(run.underTest.workload);
   if (mayRead) {
     const unserved = await session.unservedDuring(() => session.finalReads());
     if (unserved !== null) return failure(unserved);

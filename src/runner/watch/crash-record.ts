@@ -6,7 +6,12 @@ import { wordsOf } from '../../cluster/node-log.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 
 export function crashOf(event: NodeEvent, atMs: number): Crash {
-  const { node, name, output, subclass, isStarting, subject } = event;
+  const { node, name, output, subclass, isStarting, unavailable, subject } = event;
   const program = output && { problem: name, output };
-  return { node, atMs, message: wordsOf(event), ...omitUndefined({ program, subclass, isStarting, subject }) };
+  return {
+    node,
+    atMs,
+    message: wordsOf(event),
+    ...omitUndefined({ program, subclass, isStarting, unavailable, subject }),
+  };
 }

@@ -34,6 +34,7 @@ const rows: Readonly<Record<string, readonly string[]>> = {
   'recovery-time': [],
   'error-rate': [],
   'limit-advice': [],
+  'field-advice': [],
   'generator-advice': [],
   interrupted: [],
   machine: [],

@@ -95,7 +95,7 @@ it.each(mistakes)('doctor names the cause and the line of %s', async (_title, ed
 it('doctor passes the template for a server whose standbys refuse, and each control fails', async () => {
   const { problems, names, steps, exitCode } = await doctor(await project(parent));
   expect(problems).toEqual([]);
-  expect(names('passed')).toEqual(expect.arrayContaining([...controls, 'kill', 'failover', 'restart']));
+  expect(names('passed')).toEqual(expect.arrayContaining([...controls, 'durability', 'kill', 'failover', 'restart']));
   expect(steps.find(({ name }) => name === 'methods')?.detail).toMatch(/^n1 served cas, read, write; n2, n3 refused/);
   expect(exitCode).toBe(0);
 });
@@ -145,6 +145,33 @@ it('doctor kills a node of each role, and each needed server', async () => {
     '"ready" fails at the killed store1',
     'port 9000 of monitor1 has closed',
     'port 9000 of cache has closed',
+  ]);
+});
+
+it('a worker that exits without its coordinator survives an outage of both, and gets the advice "restarts"', async () => {
+  const folder = await project(parent);
+  writeFileSync(
+    join(folder, 'node.mjs'),
+    `import { createServer } from 'node:http';
+    const [role, coordinator] = process.argv.slice(2);
+    if (role === 'coordinator') await new Promise((resolve) => setTimeout(resolve, 500));
+    else await fetch('http://' + coordinator + ':8080').catch(() => process.exit(3));
+    createServer((request, response) => response.end()).listen(8080);`,
+  );
+  writeFileSync(
+    join(folder, 'roles.mjs'),
+    `export const system = {
+      ...(await import('${definition}')).system,
+      run: ({ role, nodes }) => ({ command: ['node', import.meta.dirname + '/node.mjs', role, nodes[0].host] }),
+      roles: { coordinator: { count: 1, hasClients: false, port: 8080 }, worker: { count: 1, port: 8080 } },
+      sizes: [1], status: undefined, workloads: ['unique-ids'], excludedFaults: ['power'],
+      client: ({ host }) => ({ generate: () => fetch('http://' + host + ':8080').then(() => crypto.randomUUID()) }),
+    };`,
+  );
+  const only = (step: string) => doctor(folder, 'sim', './roles.mjs', ['--only', step]);
+  expect((await only('durability')).names('passed')).toEqual(['definition', 'durability']);
+  expect((await only('start-order')).problems).toMatchObject([
+    { name: 'start-order', status: 'failed', fix: { field: 'restarts', group: 'worker' } },
   ]);
 });
 

@@ -23,8 +23,13 @@ export async function project(parent: string, edits: Edits = {}): Promise<string
   return folder;
 }
 
-export async function doctor(folder: string, cluster = 'sim', system = definition) {
-  const ran = await clew(['doctor', system, '--cluster', cluster, '--seed', '1', '--json'], {}, undefined, folder);
+export async function doctor(folder: string, cluster = 'sim', system = definition, options: readonly string[] = []) {
+  const ran = await clew(
+    ['doctor', system, '--cluster', cluster, '--seed', '1', '--json', ...options],
+    {},
+    undefined,
+    folder,
+  );
   expect(ran.stdout, ran.stderr).not.toBe('');
   const report = JSON.parse(ran.stdout) as DoctorJson;
   expect(ran.code).toBe(report.exitCode);

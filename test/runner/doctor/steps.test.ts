@@ -8,17 +8,19 @@ import type { Json } from '../../../src/core/json.ts';
 import { checkErrors, checkMethods } from '../../../src/runner/doctor/clients.ts';
 import { doctorCommandFor } from '../../../src/runner/doctor/command.ts';
 import { watchFunctions } from '../../../src/runner/doctor/dead-node.ts';
+import { checkDurability } from '../../../src/runner/doctor/durability.ts';
+import { checkGroup } from '../../../src/runner/doctor/failovers.ts';
 import { checkFullOutage } from '../../../src/runner/doctor/full-outage.ts';
 import { locateField } from '../../../src/runner/doctor/locate.ts';
 import { runProgram } from '../../../src/runner/doctor/machine.ts';
 import { checkAgreement, checkFunctions, checkStatus, watchDigests } from '../../../src/runner/doctor/observers.ts';
 import { Session, type MachineGroup } from '../../../src/runner/doctor/session.ts';
-import type { Step } from '../../../src/runner/doctor/steps.ts';
+import { orderedSteps, selectionOf, type Step } from '../../../src/runner/doctor/steps.ts';
 import { checkUpgrade } from '../../../src/runner/doctor/upgrade.ts';
 import type { ServerSystem } from '../../../src/definitions/server.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { scriptedSystemUnderTest, type Script } from '../scripted-cluster.ts';
-import { inRun, newRun, withVersions } from '../scripts.ts';
+import { inRun, newRun, withFaultControl, withVersions } from '../scripts.ts';
 
 const folder = temporaryFolder('doctor-steps');
 type Check = (session: Session, group: MachineGroup) => Promise<Step | readonly Step[] | null>;
@@ -244,6 +246,64 @@ it.each<[Script, RegExp | null]>([
   [{ nodes: ['n1'] }, null],
 ])('a cluster has to serve again after all its nodes were down (%#)', async (script, expected) => {
   expect(await stepsOf(checkFullOutage, script)).toEqual(expected === null ? [] : [expect.stringMatching(expected)]);
+});
+
+describe('the data is read back', () => {
+  const cluster = withFaultControl({ losePower: async () => true }, { power: true });
+  const forgets: Script['serve'] = ({ f, restarts }) => (f === 'read' && restarts > 0 ? { value: null } : undefined);
+  const staysDown: Script['serve'] = ({ restarts }) => (restarts > 0 ? 'refuse' : undefined);
+
+  it.each<['kill' | 'power', Script, RegExp]>([
+    ['kill', {}, /^passed: .* after a kill of n1, n2, n3$/],
+    ['power', { fields: { crashesAtOnce: 1 } }, /^passed: .* after a power cut of n1$/],
+    ['kill', { serve: forgets }, /^warning: a test is invalid after a kill .*\['kill', 'power'\].*crashesAtOnce.*bug/],
+    ['power', { serve: forgets }, /^warning: a test is invalid after a power cut .*\['power'\].*bug/],
+    ['kill', { serve: staysDown }, /^not-checked: the cluster did not come back/],
+    ['power', { serve: staysDown }, /^warning: the cluster did not come back after a power cut/],
+  ])('after the fault %s (%#)', async (kind, script, expected) => {
+    const check: Check = async (session) => {
+      const step = await checkDurability(session, kind);
+      return { ...step, detail: `${step.detail}${step.fix?.advice ?? ''}` };
+    };
+    expect(await stepsOf(check, { cluster, ...script })).toEqual([expect.stringMatching(expected)]);
+  });
+});
+
+describe('a group whose node is killed', () => {
+  const outcomeOf = (script: Script) =>
+    inRun(script, async (run) => {
+      const session = new Session(run, run.underTest.system as ServerSystem);
+      const steps = await Array.fromAsync(checkGroup(session, session.groups()[0] as MachineGroup, selectionOf()));
+      return { failover: steps.find(({ name }) => name === 'failover')?.status, tookMs: run.time.nowMs() };
+    });
+  const serve: Script['serve'] = ({ node }) => (node === 'n1' ? undefined : 'refuse');
+
+  it('is waited for only if the definition claims a failover', async () => {
+    const unclaimed = await outcomeOf({ serve });
+    expect(unclaimed.failover).toBe('not-checked');
+    expect(unclaimed.tookMs).toBeLessThan(10_000);
+    expect((await outcomeOf({ serve, fields: { claims: ['majority-progress'] } })).failover).toBe('failed');
+  });
+
+  it('shows the last log line of a node that is not ready', async () => {
+    const said: string[] = [];
+    await outcomeOf({
+      isReady: ({ restarts, upS }) => restarts === 0 || upS > 11,
+      events: [{ s: 5, node: 'n1', kind: 'log', name: 'replaying the log' }],
+      serve,
+      hooks: { observer: { onEvent: (event) => void said.push(event.kind === 'message' ? event.text : '') } },
+    });
+    expect(said).toContainEqual(expect.stringMatching(/^n1 is not ready yet.*its last log line: replaying the log$/));
+  });
+});
+
+it('a selection has one step, or all from one on', () => {
+  const selected = (...range: Parameters<typeof selectionOf>) =>
+    orderedSteps.filter((one) => selectionOf(...range)(one));
+  expect(selected()).toEqual(orderedSteps);
+  expect(selected('kill', 'kill')).toEqual(['kill']);
+  expect(selected('start-order')).toEqual(['start-order', 'upgrade', 'rollback']);
+  expect(selectionOf('failover', 'failover')('kill', 'restart')).toBe(true);
 });
 
 it("a run points to doctor only for a user's own servers on this machine, with its options", () => {

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { runScript, type Script } from '../scripted-cluster.ts';
+
+const forgets: Script['serve'] = ({ f, restarts, upS }) =>
+  f === 'read' && restarts > 0 && upS < 1 ? { value: null } : undefined;
+const killed = (nodes: string[]): Script => ({ serve: forgets, faults: [{ kind: 'kill', nodes, s: 2, forS: 1 }] });
+
+it('data that is gone after a kill of all nodes gets the advice "excludedFaults", and after a kill of one none', async () => {
+  const [all, one] = [await runScript(killed(['n1', 'n2', 'n3'])), await runScript(killed(['n1']))];
+  expect(all.verdicts['linearizable']?.advice).toContain(`excludedFaults: ['kill', 'power']`);
+  expect(one.verdicts['linearizable']?.valid).toBe(false);
+  expect(one.verdicts['linearizable']?.advice).toBeUndefined();
+});
+
+it('an exit gets the advice "restarts" only while a node of an earlier role is down', async () => {
+  const adviceOn = async (facts: object) => {
+    const { verdicts } = await runScript({
+      nodes: ['worker1', 'store1'],
+      fields: { roles: { store: {}, worker: {} } },
+      events: [{ s: 2, node: 'worker1', kind: 'crash', name: 'it ended by itself', ...facts }],
+    });
+    return verdicts['crashes']?.advice;
+  };
+  expect(await adviceOn({ unavailable: 'store1' })).toMatch(
+    /while store1 is down.*"restarts: true" to the role worker/,
+  );
+  expect(await adviceOn({})).toBeUndefined();
+});
