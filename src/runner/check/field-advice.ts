@@ -14,7 +14,7 @@ export function adviceOnOutage(kind: CrashKind, nodes: number): { readonly field
   if (kind === 'power')
     return {
       field: 'excludedFaults',
-      advice: `if the system acknowledges updates before it has synced them, by design, write "excludedFaults: ['power']"`,
+      advice: `if the system does not sync its files, by design, write "excludedFaults: ['power']"`,
     };
   const inMemory = `if the system keeps its data only in memory, write "excludedFaults: ['kill', 'power']"`;
   const ofReplicas = nodes > 2 ? `, or "crashesAtOnce: 'minority'" if the other nodes keep a copy` : '';

@@ -83,7 +83,8 @@ const mistakes: readonly (readonly [title: string, edits: Edits, step: string, c
 
 it.each(mistakes)('doctor names the cause and the line of %s', async (_title, edits, step, cause, line) => {
   const folder = await project(parent, { ...quickly, ...edits });
-  const { problems, exitCode } = await doctor(folder);
+  const options = ['failover', 'restart'].includes(step) ? ['--from', step] : [];
+  const { problems, exitCode } = await doctor(folder, 'sim', definition, options);
   const [{ name, status, detail, fix } = expect.fail('no step went wrong')] = problems;
   expect(`${detail}: ${fix?.advice ?? ''}`).toMatch(cause);
   expect(name).toBe(step);

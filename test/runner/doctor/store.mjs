@@ -1,7 +1,16 @@
 // A store with the API that the template of `init --cluster` expects. Standbys refuse, and take over in their order.
 // It survives one kill at a time, and no partitions.
 
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -28,8 +37,11 @@ const startedAt = Date.now();
 function save(next) {
   data = next;
   mkdirSync(flags.data, { recursive: true });
-  writeFileSync(`${file}.new`, JSON.stringify(data));
+  writeFileSync(`${file}.new`, JSON.stringify(data), { flush: true });
   renameSync(`${file}.new`, file);
+  const folder = openSync(flags.data, 'r');
+  fsyncSync(folder);
+  closeSync(folder);
   return true;
 }
 save(data);

@@ -94,7 +94,18 @@ describe('a server whose restart takes 90 s', () => {
 
   it('has it in doctor', async () => {
     const system = changed(`${plain}, startsWithinS: 120`);
-    const { stdout } = await clew(['doctor', system, '--cluster', 'sim', '--seed', '1', '--set', 'trait=slow']);
+    const { stdout } = await clew([
+      'doctor',
+      system,
+      '--cluster',
+      'sim',
+      '--seed',
+      '1',
+      '--set',
+      'trait=slow',
+      '--from',
+      'kill',
+    ]);
     expect(stdout).toMatch(/✓ restart .* after 90\.\d s.*✓ full-outage/s);
   });
 });
