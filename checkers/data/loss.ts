@@ -15,12 +15,16 @@ export interface Writes {
   readonly unread?: readonly Pair[];
   /** The last reads, if the loss rests on them alone. */
   readonly reads?: readonly Pair[];
+  /** Later writes may have hidden the loss of others. */
+  readonly isLowerBound?: boolean;
 }
 
 /** How many acknowledged writes are missing at the end, out of how many. */
 export interface Loss {
   readonly lost: number;
   readonly acknowledged: number;
+  /** Later writes to the same registers may have hidden further losses. */
+  readonly isLowerBound?: true;
   /** So many others may be lost too, since no final read covers them. Absent: none. */
   readonly unread?: number;
   /** The nodes that had acknowledged the missing writes, the one with the most first. Absent if the history names none. */
@@ -76,12 +80,19 @@ function withoutStaleReads(keys: readonly Writes[], history: AnyHistory): readon
   });
 }
 
-/** The `loss` field of a verdict, from the writes of all keys; empty if no write was lost. */
-export function lossEvidence(all: readonly Writes[], history: AnyHistory): { readonly loss?: Loss } {
+/**
+ * The `loss` field of a verdict, from the writes of all keys; empty if no write was lost. `others` are acknowledged writes
+ * that are too many to list.
+ */
+export function lossEvidence(
+  all: readonly Writes[],
+  history: AnyHistory,
+  others: Iterable<Pair> = [],
+): { readonly loss?: Loss } {
   const keys = withoutStaleReads(all, history);
   const lost = keys.reduce((sum, { missing, excused = 0 }) => sum + missing.length - excused, 0);
   if (lost <= 0) return {};
-  const acknowledged = keys.flatMap((writes) => writes.acknowledged.map(timeOf));
+  const acknowledged = keys.flatMap((writes) => writes.acknowledged.map(timeOf)).concat(Array.from(others, timeOf));
   const missing = keys.flatMap((writes) => writes.missing.map(timeOf)).sort((a, b) => a - b);
   const endNs = acknowledged.reduce((a, b) => Math.max(a, b), 0);
   const windowNs = windowFor(endNs);
@@ -98,7 +109,8 @@ export function lossEvidence(all: readonly Writes[], history: AnyHistory): { rea
   const nodes = [...Map.groupBy(ackedBy, (node) => node)]
     .sort((a, b) => b[1].length - a[1].length)
     .map(([node]) => node);
-  const loss = { lost, acknowledged: acknowledged.length, ...(nodes.length > 0 && { nodes }), when };
+  const bound = lost < acknowledged.length && keys.some((key) => key.isLowerBound) && ({ isLowerBound: true } as const);
+  const loss = { lost, acknowledged: acknowledged.length, ...bound, ...(nodes.length > 0 && { nodes }), when };
   const unread = keys.flatMap((writes) => writes.unread?.map(timeOf) ?? []);
   return {
     loss: unread.length === 0 ? loss : { ...loss, unread: unread.length, when: { ...when, unread: counted(unread) } },

@@ -8,41 +8,42 @@ import { hasFailed, homeOf, isOk } from './data-checker.ts';
 
 const isRefused = (call: Pair): boolean => hasFailed(call) && call.completion?.error !== MISMATCH;
 
-/** `updates` are those of `calls` that would change data. Both are in the order of their invocations. */
-export function standbysAtEnd(
-  calls: readonly Pair[],
-  updates: readonly Pair[],
-  history: AnyHistory,
-): ReadonlySet<string> {
+type IsUpdate = (call: Pair) => boolean;
+
+/** The nodes that have refused updates, and served no call. */
+export function neverServed(calls: readonly Pair[], isUpdate: IsUpdate): readonly string[] {
   const serving = new Set(calls.filter(isOk).map(homeOf));
-  const neverServed = updates.filter((update) => hasFailed(update) && !serving.has(homeOf(update))).map(homeOf);
-  return new Set([...neverServed, ...formerPrimaries(updates, history)]);
+  return [...new Set(calls.filter(hasFailed).filter(isUpdate).map(homeOf))].filter((node) => !serving.has(node));
 }
 
 /**
  * The nodes that took updates until another took over. A node that is down fails its updates too, and may come back with
  * the only copy of some. So only a refusal outside all faults shows a standby, and only where one node takes updates at a time.
+ * `calls` are in the order of their invocations.
  */
-function formerPrimaries(updates: readonly Pair[], history: AnyHistory): readonly string[] {
-  const { faults } = nemesisRecord(history);
+export function formerPrimaries(calls: Iterable<Pair>, isUpdate: IsUpdate, history: AnyHistory): readonly string[] {
+  const { faults, healings } = nemesisRecord(history);
+  // A node that refuses a final read gets no others.
+  const healedAt = healings[0]?.invocation.index ?? Infinity;
   const meetsFault = (first: Pair, last: Pair): boolean =>
     faults.some(
       ({ fromNs, overNs }) => fromNs <= (last.completion?.time ?? Infinity) && first.invocation.time <= overNs,
     );
-  /** By node, the last update that it has acknowledged, and the last that it has refused. */
+  /** By node, the last update that it has acknowledged, and the last call that it has refused. */
   const [acknowledged, refused] = [new Map<string, Pair>(), new Map<string, Pair>()];
   const hasRefusedSince = (node: string, since: Pair): boolean =>
     (refused.get(node)?.invocation.index ?? -1) > since.invocation.index;
   let primary: string | undefined;
-  for (const update of updates) {
-    const node = homeOf(update);
-    if (isRefused(update) && !meetsFault(update, update)) refused.set(node, update);
-    if (!isOk(update)) continue;
+  for (const call of calls) {
+    const node = homeOf(call);
+    const mayShowRole = isUpdate(call) || call.invocation.index > healedAt;
+    if (isRefused(call) && mayShowRole && !meetsFault(call, call)) refused.set(node, call);
+    if (!isOk(call) || !isUpdate(call)) continue;
     const before = acknowledged.get(node);
     // It has taken updates before and after another node did, and nothing has happened to it in between.
-    if (before !== undefined && node !== primary && !hasRefusedSince(node, before) && !meetsFault(before, update))
+    if (before !== undefined && node !== primary && !hasRefusedSince(node, before) && !meetsFault(before, call))
       return [];
-    acknowledged.set(node, update);
+    acknowledged.set(node, call);
     primary = node;
   }
   // A successor that has been a standby itself shows that the roles were swapped, even if the node was not asked again.

@@ -10,20 +10,21 @@
  * | `read` | | the value, or all elements as a list; null if there is none |
  * | `txn` | `[["r", key, null], ["w", key, value], ["append", key, element], …]` | the same with what was read |
  *
- * A list shows all its appends. A register shows only its last value, so no read can reveal whether an earlier write
- * was lost. An update is lost if no node has it. Whether all nodes have it is a matter of consistency, which another
+ * A list shows all its appends. A register shows only its last value, so no read can reveal the loss of a write that
+ * was overwritten. An update is lost if no node has it. Whether all nodes have it is a matter of consistency, which another
  * checker judges.
  */
 
 import { addTo } from '../../src/core/arrays.ts';
 import { isList, listOf, formatValue } from '../../src/core/json.ts';
+import { callsByKey } from '../../src/history/calls-by-key.ts';
 import { callsOf, type AnyHistory } from '../../src/history/compact-history.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import type { Json } from '../../src/history/operation.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 import { count } from '../../src/history/format.ts';
 import { isEmpty } from '../../src/history/readers/field-reader.ts';
-import type { Checker, LesserPromise } from '../verdict.ts';
+import { checkWith, readsAny, type Checker, type LesserPromise, type Verdict } from '../verdict.ts';
 import {
   acknowledgedAt,
   checkerOf,
@@ -40,8 +41,8 @@ import {
   type Finding,
   type Id,
 } from './data-checker.ts';
-import type { Writes } from './loss.ts';
-import { standbysAtEnd } from './standbys.ts';
+import { lossEvidence, type Loss, type Writes } from './loss.ts';
+import { formerPrimaries, neverServed } from './standbys.ts';
 import * as shape from '../shapes.ts';
 
 interface Update {
@@ -146,6 +147,65 @@ export function lostAppends(history: AnyHistory): readonly Writes[] {
   });
 }
 
+/**
+ * The acknowledged writes of a register that began after its final values had been written. A write with an unknown outcome
+ * may take effect at any time, so it hides all others.
+ */
+function rolledBack({ appends, writes, isErased }: KeyHistory, answers: readonly Update[]): readonly Update[] {
+  if (isErased || appends.length > 0 || answers.length === 0) return [];
+  const final = new Set(answers.map(({ value }) => idOf(value)));
+  const sources = writes.filter(({ value, by }) => final.has(idOf(value)) && !hasFailed(by));
+  const written = new Set(sources.map(({ value }) => idOf(value)));
+  if (answers.some(({ value }) => value !== null && !written.has(idOf(value)))) return [];
+  const writtenAt = sources.reduce((last, { by }) => Math.max(last, acknowledgedAt(by)), -1);
+  return writes.filter((write) => isOk(write.by) && beganAt(write) > writtenAt);
+}
+
+/**
+ * A weak model may order writes against real time. That does not explain why a primary's write has given way to an earlier
+ * one of its own.
+ */
+function lostByPrimary(key: KeyHistory, answers: readonly Update[]): readonly Update[] {
+  const isFinal = ({ value }: Update): boolean => answers.some((answer) => idOf(answer.value) === idOf(value));
+  const homes = key.writes.filter(isFinal).map(({ by }) => homeOf(by));
+  return rolledBack(key, answers).filter(({ by }) => homes.includes(homeOf(by)));
+}
+
+/** The call, once for each of its writes to a register. */
+const writesIn = (call: Pair): readonly Pair[] =>
+  [...byKey([call]).values()].flatMap(({ writes }) => writes.map(pairOf));
+
+/**
+ * The `loss` of a verdict on registers. Any node may lag, so it takes reads after the healing, well after the key's last
+ * write, at each node that still takes updates. A long history is read one key at a time.
+ */
+export function lostValues(history: AnyHistory): { readonly loss?: Loss } {
+  const healedAt = nemesisRecord(history).healings[0]?.invocation.index;
+  if (healedAt === undefined) return {};
+  const acknowledged = () => Iterator.from(callsOf(history)).filter(isOk).flatMap(writesIn);
+  const former = formerPrimaries(callsOf(history), (call) => writesIn(call).length > 0, history);
+  const writers = [...new Set(acknowledged().map(homeOf))].filter((node) => !former.includes(node));
+  if (writers.length === 0) return {};
+  const missing: Pair[] = [];
+  for (const calls of callsByKey(history).values())
+    for (const key of byKey(calls()).values()) {
+      const writes = key.writes.filter(({ by }) => !hasFailed(by));
+      const answers = lastAnswers({ ...key, writes, reads: key.reads.filter((read) => beganAt(read) > healedAt) });
+      if (writers.every((node) => answers.has(node)))
+        for (const { by } of rolledBack(key, [...answers.values()])) missing.push(by);
+    }
+  return lossEvidence([{ acknowledged: [], missing, isLowerBound: true }], history, acknowledged());
+}
+
+/** Adds that loss to the violations of a checker of registers. */
+export const countingLosses = <Result extends Verdict>(checker: Checker<Result>): Checker<Result> => ({
+  ...checker,
+  check: readsAny((history) => {
+    const verdict = checkWith(checker, history);
+    return verdict.valid === false ? { ...verdict, ...lostValues(history) } : verdict;
+  }),
+});
+
 /** Whether the nodes' final reads of the key differ, ignoring the order of elements. */
 function differ({ appends }: KeyHistory, answers: readonly Update[]): boolean {
   const [first = new Set(), ...others] = answers.map(
@@ -223,8 +283,9 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
     );
     const keys = byKey(operations);
     const updated = new Set(keys.values().flatMap(({ appends, writes }) => [...appends, ...writes].map(pairOf)));
-    const calls = operations.filter((call) => updated.has(call));
-    for (const standby of standbysAtEnd(operations, calls, history)) nodes.delete(standby);
+    const isUpdate = (call: Pair): boolean => updated.has(call);
+    const former = formerPrimaries(operations, isUpdate, history);
+    for (const standby of [...neverServed(operations, isUpdate), ...former]) nodes.delete(standby);
     const findings: Finding[] = [];
     const counts = { acknowledged: 0, missing: 0, replaced: 0, read: 0, unread: 0, differing: 0 };
     const writes = { acknowledged: [] as Pair[], missing: [] as Pair[], unread: [] as Pair[] };
@@ -241,7 +302,9 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
       if (acknowledged.length > 0) counts[answers.size === 0 ? 'unread' : 'read']++;
       if (answers.size === 0) for (const write of acknowledged) writes.unread.push(write);
       if (differ(key, [...answers.values()])) counts.differing++;
-      const missing = missingFrom(key, [...answers.values()]);
+      const final = [...answers.values()];
+      const absent = missingFrom(key, final);
+      const missing = absent.length > 0 || former.length === 0 ? absent : lostByPrimary(key, final);
       counts.missing += missing.length;
       if (mayLose || missing.length === 0) continue;
       const silent = [...nodes].find((node) => !answers.has(node));
@@ -250,16 +313,17 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
         for (const { by } of missing) writes.unread.push(by);
         continue;
       }
-      const [last] = [...answers.values()].slice(-1) as [Update];
+      const last = final.at(-1) as Update;
       for (const { value, by } of missing) {
         const reason = `${where}${formatValue(value)} of ${processOf(by)} was acknowledged, and no node has it at the end`;
         findings.push(findingOf('lost', reason, last.by, by));
-        writes.missing.push(by);
       }
+      const older = rolledBack(key, final);
+      for (const { by } of older.length > 0 ? older : missing) writes.missing.push(by);
     }
     const unchecked =
       counts.unread === 0 ? null : `${count(counts.unread, 'key was', 'keys were')} not read late enough`;
-    return { findings, counts, doubt, writes, unchecked };
+    return { findings, counts, doubt, writes: { ...writes, isLowerBound: counts.replaced > 0 }, unchecked };
   },
   tested: 'read',
   untested: 'no read came long enough after an acknowledged update to show a loss',

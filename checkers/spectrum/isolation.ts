@@ -2,7 +2,7 @@
 
 import { count } from '../../src/history/format.ts';
 import { lossEvidence, type Loss } from '../data/loss.ts';
-import { lostAppends } from '../data/updates.ts';
+import { lostAppends, lostValues } from '../data/updates.ts';
 import { findingOf } from '../explanation/finding.ts';
 import type { Finding } from '../finding.ts';
 import type { AnomalyFound, IsolationLevel } from '../transactions/levels.ts';
@@ -20,7 +20,7 @@ export interface IsolationVerdict extends Verdict {
   readonly anomalies: readonly AnomalyFound[];
   /** What the history can't show, in a sentence. */
   readonly unseen?: string;
-  /** Absent if no acknowledged append was lost. */
+  /** Absent if no acknowledged write was lost. */
   readonly loss?: Loss;
   /** The title of the required level. A stored verdict may lack it. */
   readonly guarantee?: string;
@@ -55,7 +55,7 @@ export function isolation(
         strongest,
         anomalies,
         ...(unseen === undefined ? {} : { unseen }),
-        ...(valid === false ? lossEvidence(lostAppends(history), history) : {}),
+        ...(valid === false && { ...lostValues(history), ...lossEvidence(lostAppends(history), history) }),
         findings: valid === false ? (cause?.explanations ?? []).map(findingOf) : [],
       };
       return requireObservation(result, columns);

@@ -43,7 +43,7 @@ function timesIn({ firstNs, lastNs, windowNs, ...lists }: Fields): LossTimes | n
 }
 
 function lossIn(verdict: Verdict): readonly Loss[] {
-  const { lost, acknowledged, unread, nodes, when } = fieldsOf(fieldsIn(verdict)['loss']);
+  const { lost, acknowledged, isLowerBound, unread, nodes, when } = fieldsOf(fieldsIn(verdict)['loss']);
   if (!isAmount(lost) || !isAmount(acknowledged)) return [];
   const times = timesIn(fieldsOf(when));
   const names = listOf(nodes).flatMap((node) => (typeof node === 'string' ? shorten(node, nameMax) : []));
@@ -51,6 +51,7 @@ function lossIn(verdict: Verdict): readonly Loss[] {
     {
       lost,
       acknowledged,
+      ...(isLowerBound === true && { isLowerBound }),
       ...(isAmount(unread) && { unread }),
       ...(names.length > 0 && { nodes: names }),
       ...(times === null ? {} : { when: times }),
@@ -91,8 +92,11 @@ export function leadOf(verdicts: readonly Verdict[]): Lead {
 /** More nodes than a cluster has primaries in one run point to no node. */
 const nodesMax = 3;
 
-function describeLoss({ lost, acknowledged, unread = 0, nodes = [], when }: Loss, hasTimes: boolean): string {
-  const sentence = `${number(lost)} of ${count(acknowledged, 'acknowledged write')} ${lost === 1 ? 'was' : 'were'} lost`;
+function describeLoss(
+  { lost, acknowledged, isLowerBound, unread = 0, nodes = [], when }: Loss,
+  hasTimes: boolean,
+): string {
+  const sentence = `${isLowerBound ? 'At least ' : ''}${number(lost)} of ${count(acknowledged, 'acknowledged write')} ${lost === 1 ? 'was' : 'were'} lost`;
   const open = unread === 0 ? '' : ` ${number(unread)} more had no final read.`;
   const where = nodes.length === 0 || nodes.length > nodesMax ? '' : ` to ${listed(nodes)}`;
   if (when === undefined || !hasTimes) return `${sentence}${where && `, written${where}`}.${open}`;

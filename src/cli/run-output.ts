@@ -172,7 +172,7 @@ export interface RunJson {
   /** Why the verdict is not `true`; null where it is. */
   readonly reason: string | null;
   /** The acknowledged writes that are gone. Absent if none is. Times are in seconds since the test started. */
-  readonly loss?: Pick<Loss, 'lost' | 'acknowledged' | 'unread' | 'nodes'> & {
+  readonly loss?: Pick<Loss, 'lost' | 'acknowledged' | 'isLowerBound' | 'unread' | 'nodes'> & {
     readonly fromS?: number;
     readonly toS?: number;
   };

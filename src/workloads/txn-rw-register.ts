@@ -3,7 +3,7 @@
  * value is unique. Each group is replaced after some transactions, so that its history stays short enough to check.
  */
 
-import { updates } from '../../checkers/data/updates.ts';
+import { countingLosses, updates } from '../../checkers/data/updates.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import { anyRegisters as model } from '../../checkers/models/multi-register.ts';
 import { random } from '../core/random.ts';
@@ -100,5 +100,5 @@ export const txnRwRegister: Workload = {
   finalGenerator: (options, keys) => finalTransactions(options, keys, 1),
   open: requestClient,
   promise: linearizableAs(model),
-  checkers: (budgetMs) => [strictlySerializable(budgetMs)],
+  checkers: (budgetMs) => [countingLosses(strictlySerializable(budgetMs))],
 };

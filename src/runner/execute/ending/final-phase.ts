@@ -88,7 +88,7 @@ function comparesByRead({ underTest: { workload }, requirements, cluster }: Run)
 function withoutStandbys(run: Run, reads: Generator, keys: readonly string[]): Generator {
   const [key] = keys;
   const { plan, underTest, requirements, watchers, supports } = run;
-  const { standbys, faultFree } = watchers.service;
+  const { standbys, table, faultFree } = watchers.service;
   // A workload's own final phase may need the client of each node.
   const mayChoose = choosesCalls(run) && supports.runPrograms && !requirements.isConvergence;
   const isPlain = underTest.system.promises === undefined && underTest.workload.background === undefined;
@@ -100,8 +100,13 @@ function withoutStandbys(run: Run, reads: Generator, keys: readonly string[]): G
     if (nodes === null) return reads;
     return onThreads((thread) => nodes.includes(plan.nodes[Number(thread) % plan.nodes.length] ?? ''), reads);
   };
-  if (serving() !== null || keys.length <= plan.nodes.length) return atServing();
-  // The calls since the healing were too few to show it.
+  const known = serving();
+  // The checkers know a former primary for a standby only by its refusal.
+  const omitsWriter = [...table.updatesByNode].some(
+    ([node, { served }]) => served > 0 && known?.includes(node) === false,
+  );
+  // Without `known`, the calls since the healing were too few to show the standbys.
+  if (known === null ? keys.length <= plan.nodes.length : !omitsWriter) return atServing();
   const atEachNode = onThreads((thread) => Number(thread) < plan.nodes.length, eachThread(lift([read])));
   return phases(
     atEachNode,
