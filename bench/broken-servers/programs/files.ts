@@ -57,6 +57,8 @@ export interface Log<Entry> {
   readonly recovered: readonly Entry[];
   /** Returns once the record is durable. */
   append(record: Entry): void;
+  /** The record is durable only after a later sync of the file. */
+  appendUnsynced(record: Entry): void;
   close(): void;
 }
 
@@ -74,6 +76,7 @@ export function openLog<Entry>(path: string, { keepsTornTail = false } = {}): Lo
       fs.writeSync(descriptor, encode(record));
       fs.fsyncSync(descriptor);
     },
+    appendUnsynced: (record) => void fs.writeSync(descriptor, encode(record)),
     close: () => fs.closeSync(descriptor),
   };
 }

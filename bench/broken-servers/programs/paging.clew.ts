@@ -1,0 +1,15 @@
+import { defineSystem } from 'clew/system';
+import { ask, program } from './definition.ts';
+
+export const system = defineSystem({
+  ...program('paging'),
+  sizes: [3],
+  workloads: ['set'],
+  consistency: 'eventual',
+  claims: ['replicas-agree'],
+  status: (node) => ask(node, 'status'),
+  client: (node) => ({
+    read: (key) => ask(node, 'read', { key }),
+    add: (key, element) => ask(node, 'add', { key, element }),
+  }),
+});
