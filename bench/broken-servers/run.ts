@@ -2,10 +2,11 @@
  * Prints what default tests in the simulator make of the correct and broken servers of test/verdicts/cells.ts, and of
  * the programs with bugs from public trackers (README.md).
  *
- *   npm run bench -- broken-servers [PATTERN] [--rotate] [--seed 1] [--check-budget SECONDS]
+ *   npm run bench -- broken-servers [PATTERN] [--rotate] [--seed 1] [--check-budget SECONDS] [--avoid NAMES]
  *
  * The pattern selects cells by their names, such as `kafka/standbys/duplicate` or `trackers/ids/bug`. `--rotate` takes one
  * shape for each workload and bug. `--check-budget` shortens the checks of broken cells, which mostly minimize a violation.
+ * `--avoid` leaves out these rows of the table of loads, or scenarios.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -19,12 +20,21 @@ import { runTrackerCell, trackerCells } from './trackers.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { rotate: { type: 'boolean' }, seed: { type: 'string', default: '1' }, 'check-budget': { type: 'string' } },
+  options: {
+    rotate: { type: 'boolean' },
+    seed: { type: 'string', default: '1' },
+    'check-budget': { type: 'string' },
+    avoid: { type: 'string' },
+  },
 });
 const hooks = values['check-budget'] === undefined ? {} : { checkBudgetMs: 1000 * Number(values['check-budget']) };
 const pattern = new RegExp(positionals[0] ?? '');
 const folder = mkdtempSync(join(tmpdir(), 'clew-cells-'));
-const optionsFor = (hasBug: boolean) => ({ seed: Number(values.seed), ...(hasBug && { hooks }) });
+const optionsFor = (hasBug: boolean) => ({
+  seed: Number(values.seed),
+  ...(values.avoid !== undefined && { avoid: values.avoid.split(',') }),
+  ...(hasBug && { hooks }),
+});
 const tableCells = [...workloadCells(values.rotate === true ? 0 : undefined), ...outageCells, ...fieldCells];
 const cells = [
   ...tableCells.map((cell) => ({

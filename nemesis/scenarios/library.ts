@@ -15,6 +15,7 @@ import { crashBetweenRenames, powerOutage, crashesInSyncs, interruptedSnapshot }
 import { crashInElection, interruptedElection, interruptedNewLeader } from './elections.ts';
 import { storm } from './storm.ts';
 import * as failovers from './failovers.ts';
+import * as loads from './loads.ts';
 import * as maintenance from './maintenance.ts';
 import { hasSites, type SiteContext, type ScenarioContext } from './context.ts';
 import { waysToRemove } from './steps.ts';
@@ -58,6 +59,9 @@ const capabilities = {
   anyFault: ({ faults }) => faults.transient.length > 0,
   directedLoad: ({ load }) => load.kind === 'directed',
   maintenance: ({ load }) => load.prepareMaintenance !== undefined,
+  denseLoad: ({ load, hasClients }) => hasClients && load.densely !== undefined,
+  overlaps: ({ load, hasClients }) => hasClients && load.overlap !== undefined,
+  idleLoad: ({ load, hasClients }) => hasClients && load.onIdle !== undefined,
   sites: hasSites,
   // Sites show an election even if no node reports its role.
   elections: (context) => context.view.hasLeaders || hasSites(context),
@@ -130,6 +134,9 @@ export const scenarios = {
   crashBetweenMajorities: { run: failovers.sharedVoter, needs: ['crash', 'partition'], minNodes: 3 },
   storm: { run: storm, needs: ['remove'], minNodes: 2 },
   powerOutage: { run: powerOutage, needs: ['power'], minNodes: 1 },
+  denseBurst: { run: loads.denseBurst, needs: ['denseLoad'], minNodes: 1, decay: 0.1 },
+  overlappingCalls: { run: loads.overlappingCalls, needs: ['overlaps'], minNodes: 1 },
+  idleThenReads: { run: loads.idleThenReads, needs: ['idleLoad'], minNodes: 1 },
   farBehind: { run: catchUp.farBehind, needs: ['partition'], minNodes: 3 },
   interruptedCatchUp: { run: catchUp.interruptedCatchUp, needs: ['partition'], minNodes: 3, interrupts: 'catchUp' },
   interruptedRecovery: { run: catchUp.interruptedRecovery, needs: ['crash'], minNodes: 2, interrupts: 'recovery' },
@@ -220,12 +227,16 @@ export const essentials: readonly (readonly [
     ({ view, wait, outageMs }, mayOverrun) =>
       mayOverrun && (view.hasLeaders || outageMs > 0) && wait.mayFailOverAfter(durationsMs.beyondLease),
   ],
+  // The crashes that follow then have much to recover.
+  ['denseBurst', () => true],
   ['majorityCrash', ({ groups }) => groups.length === 1],
   ['crashOfAllRoles', ({ view, groups }) => view === groups[0].view],
   ['tierCut', ({ view }) => view.hasLeaders],
   // A simulated power cut may spare what was not synced.
   ['powerOutage', ({ groups, faults }) => groups.length === 1 && faults.capabilities.real !== true],
   ['crashOfAllRoles', ({ view, groups, faults }) => view === groups[0].view && faults.capabilities.real !== true],
+  ['overlappingCalls', () => true],
+  ['idleThenReads', () => true],
   ['declaredSkew', ({ view, groups }, mayOverrun) => mayOverrun && view === groups[0].view],
   // A random change of the members seldom removes the leader, which has code of its own.
   ['leaderLeaves', ({ view }, mayOverrun) => mayOverrun && view.hasLeaders],

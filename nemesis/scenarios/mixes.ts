@@ -240,6 +240,7 @@ export const scenarioMixes = {
   test: {
     ...firstFailovers,
     fillsTable: true,
+    random: [...underSteadyLoad, 'denseBurst'],
     extraStepProbabilities: [0.5],
     enabledProbability: 1,
     outagesMs: [12_000],
@@ -253,7 +254,7 @@ export const scenarioMixes = {
     ending: endingOfTests,
   },
   /** Single faults, each at a system that serves. A single node gets few other scenarios. */
-  faultTable: { ...steady, first: ['clockJumpsUnderLoad'], fillsTable: true },
+  faultTable: { ...steady, first: ['denseBurst', 'clockJumpsUnderLoad'], fillsTable: true },
   firstFailovers,
   failovers,
   longOutages,

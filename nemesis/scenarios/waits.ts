@@ -23,6 +23,8 @@ export interface WaitOptions {
   readonly recoveryMs: number;
   /** How much longer it may take now, because TCP has backed off. */
   readonly backoffMs: () => number;
+  /** On a starved machine the timeouts of calls last this many times as long. A fault must not pass while its clients hang. */
+  readonly slowdownSince?: (fromMs: number) => number;
   /** The mean time between two calls of a steady load. */
   readonly callEveryMs?: number;
   /** Whether an outage can't be judged yet after that time, since a node is starting, or the limit is only a default. */
@@ -81,9 +83,9 @@ export class Waits {
   /** Returns whether the condition came true in time. */
   async until(condition: () => boolean, timeoutMs = this.#timeoutMs()): Promise<boolean> {
     const { nowMs } = this.#options;
-    const endMs = nowMs() + timeoutMs;
+    const fromMs = nowMs();
     while (!condition()) {
-      if (this.isOver() || nowMs() >= endMs) return false;
+      if (this.isOver() || this.#hasLasted(timeoutMs, fromMs)) return false;
       await this.sleep(pollMs, condition);
     }
     return true;
@@ -148,6 +150,11 @@ export class Waits {
     // Without an outage, no timeout has fired.
     if (isServed && tookMs > shortestFailoverMs / 2) this.#failoversMs.push(tookMs);
     return isServed;
+  }
+
+  #hasLasted(ms: number, fromMs: number): boolean {
+    const { nowMs, slowdownSince } = this.#options;
+    return nowMs() >= fromMs + ms && nowMs() >= fromMs + ms * (slowdownSince?.(fromMs) ?? 1);
   }
 
   async #outage(): Promise<null> {

@@ -138,9 +138,9 @@ function exchange(
   let status = 0;
   const chunks: Buffer[] = [];
   const fail = (reason: string): void => reject(new NoAnswer(`${name}: ${reason}`, controller !== null));
-  const cancel = onTimeout(timeoutMs, () => {
+  const cancel = onTimeout(timeoutMs, (lengthMs) => {
     isLate = true;
-    fail(`no answer within ${Math.round(timeoutMs)} ms`);
+    fail(`no answer within ${Math.round(lengthMs)} ms`);
     controller?.abort(new Error('timed out'));
   });
   const headers = { 'content-type': 'application/json', ...(call === undefined ? {} : { [callHeader]: String(call) }) };

@@ -20,8 +20,8 @@ export function startTimeout(clock: Clock, ms: number): () => boolean {
   return () => clock.now() >= deadline();
 }
 
-/** Runs `action` when a timeout on the real clock has expired. The returned function cancels it. */
-export function onTimeout(ms: number, action: () => void): () => void {
+/** Runs `action` with the length of a timeout on the real clock, when that has expired. The returned function cancels it. */
+export function onTimeout(ms: number, action: (lengthMs: number) => void): () => void {
   const fromMs = realClock.now();
   let cancel = (): void => undefined;
   const wait = (waitedMs: number, totalMs: number): void => {
@@ -29,7 +29,7 @@ export function onTimeout(ms: number, action: () => void): () => void {
     cancel = realClock.after(totalMs - waitedMs, () => {
       const immediate = setImmediate(() => {
         const neededMs = stretched(realClock, ms, fromMs);
-        if (neededMs < totalMs + 1) action();
+        if (neededMs < totalMs + 1) action(neededMs);
         else wait(realClock.now() - fromMs, neededMs);
       });
       cancel = () => clearImmediate(immediate);

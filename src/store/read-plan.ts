@@ -232,6 +232,8 @@ function drawnSchedule(nodes: readonly NodeId[], threads: number): Check {
     mix: optional(only(mixes)),
     timeLimitS: optional(number(planLimits.timeLimitS, 1)),
     hasConflictingUpdates: optional(oneOf([true])),
+    loads: optional(texts),
+    spareThreads: optional(whole(0, threads - 1)),
     valueOffset: optional(whole(0, 2 ** 30)),
     lastCallMs: optional(moment),
     cutoff: optional(object({ atMs: moment, resource: oneOf(limitedResources) })),
@@ -267,7 +269,15 @@ const trialsAt = (machines: readonly NodeId[]): Check =>
 function listedSchedule(nodes: readonly NodeId[], threads: number): Check {
   const node = optional(nodeOutOf(nodes));
   const isNewSession = optional((found) => found === true || 'true');
-  const operation = { atMs: moment, f: text, thread: threadBelow(threads), key: optional(text), node, isNewSession };
+  const operation = {
+    atMs: moment,
+    f: text,
+    thread: threadBelow(threads),
+    key: optional(text),
+    node,
+    isNewSession,
+    retryMs: optional(number(1000, 1)),
+  };
   const primitive = primitiveFaultOf(nodes, threads);
   const fault = object({ atMs: moment, untilMs: nullable(moment) }, (found, place) => {
     const { atMs, untilMs } = found as FaultRecord;

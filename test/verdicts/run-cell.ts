@@ -27,10 +27,11 @@ export function writeDefinition(folder: string, variant: Variant, changes = ''):
   return path;
 }
 
-type RunOptions = Partial<TestOptions> & { readonly hooks?: RunHooks };
+type RunOptions = Partial<TestOptions> & { readonly hooks?: RunHooks; readonly avoid?: readonly string[] };
 
-export async function runDefinition(system: string, { hooks, ...options }: RunOptions) {
-  const { plan, underTest, about } = (await prepareTest({ system, cluster: 'sim', seed: 1, ...options })).next(0);
+export async function runDefinition(system: string, { hooks, avoid, ...options }: RunOptions) {
+  const { underTest, about, ...test } = (await prepareTest({ system, cluster: 'sim', seed: 1, ...options })).next(0);
+  const plan = { ...test.plan, ...(avoid && { avoid }) };
   const outcome = await executePlan(
     plan,
     underTest,

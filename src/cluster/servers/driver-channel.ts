@@ -88,8 +88,8 @@ export class DriverChannel<Outgoing, Incoming> {
     return timeout;
   }
 
-  #expire(timeout: Timeout): void {
-    const error = new CallFailed(`no answer within ${Math.round(timeout.ms)} ms`, false);
+  #expire(timeout: Timeout, lengthMs: number): void {
+    const error = new CallFailed(`no answer within ${Math.round(lengthMs)} ms`, false);
     for (const [id, call] of this.#pending.entries()) if (call?.timeout === timeout) this.#take(id)?.reject(error);
   }
 
@@ -135,7 +135,8 @@ export class DriverChannel<Outgoing, Incoming> {
   #flush(): void {
     if (this.#batch.length === 0 || this.#closed !== null) return;
     const line = `[${this.#batch.join(',')}]\n`;
-    for (const timeout of this.#batchTimeouts) timeout.cancel = onTimeout(timeout.ms, () => this.#expire(timeout));
+    for (const timeout of this.#batchTimeouts)
+      timeout.cancel = onTimeout(timeout.ms, (ms) => this.#expire(timeout, ms));
     this.#batch = [];
     this.#batchTimeouts = [];
     this.#socket.write(line);

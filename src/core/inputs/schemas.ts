@@ -384,6 +384,7 @@ export const objects = lazyTable<Fields>()({
     "node": ["string","undefined"],
     "process": ["number",{"oneOf":["nemesis"]}],
     "readsOwnCopy": ["boolean","undefined"],
+    "retryMs": ["number","undefined"],
     "time": "number",
     "type": {"oneOf":["invoke","log","sleep"]},
     "value": "json"

@@ -18,6 +18,7 @@ import { excuseStarvation } from './starvation.ts';
 import { noteUnsupported } from './unsupported-calls.ts';
 import { addGeneratorAdvice } from './use/generator.ts';
 import { addChecksWithoutFaults } from './without-faults.ts';
+import { loadsVerdict } from './loads.ts';
 
 interface Row {
   readonly name: string;
@@ -64,6 +65,7 @@ const checkTable: readonly (SingleCheck | ResultsUpdate)[] = [
   { name: 'rate', applies: (_run, earlier) => !earlier.has('machine'), check: ({ end }) => end.rate },
   { name: 'system-calls', update: (results, { cluster }) => noteUnsupported(results, cluster.native?.()) },
   { name: 'limits', check: ({ cutoff, kind }) => cutoff.record && cutoffVerdict(cutoff.record, kind) },
+  { name: 'loads', check: loadsVerdict, isUnlisted: true },
   { name: 'settings', check: settingsVerdict, isUnlisted: true },
   { name: 'logged-exceptions', check: ({ watchers }) => watchers.exceptions.verdict(), isUnlisted: true },
   { name: 'command-errors', check: ({ faults }) => faults.commands.verdict(faults.target.records), isUnlisted: true },

@@ -44,6 +44,10 @@ export interface LoadRecord {
   readonly withoutMethod: Set<string>;
   /** After how many calls a generator of the user's had no more. Null if it still had some. */
   endedAfterCalls: number | null;
+  /** When the latest call of a steady load has ended, in ns since the test started. */
+  latestEndNs: number;
+  /** The rows of the table of loads that were played, each with the number of its calls. */
+  readonly rows: Map<string, number>;
 }
 
 export type Statements = Pick<ReadonlyMap<number, readonly SqlStatement[]>, 'size' | 'has' | 'get'>;

@@ -63,7 +63,7 @@ export function createRun(plan: RunPlan, underTest: SystemUnderTest, cluster: Cl
     faults: runFaults(setup, { clients, recorder, signal, onViolation: (event) => feed.onNodeEvent(event) }),
     feed,
     played: { possible: [], scenarios: [], steps: [], trialStartsMs: [], sites: null },
-    load: { withoutMethod: new Set(), endedAfterCalls: null },
+    load: { withoutMethod: new Set(), endedAfterCalls: null, latestEndNs: -Infinity, rows: new Map() },
     end: beforeEnd(),
     abort,
     cutoff: new CutoffState(),

@@ -49,7 +49,7 @@ function earlyEndMs({ rules, scenarios, watchers, history, end, time }: Run): nu
 
 /** Converts a history to listed operations. A record names its node only if that is not the thread's default node. */
 function operationRecords(
-  { history, newSessions }: Pick<Recorder, 'history' | 'newSessions'>,
+  { history, details }: Pick<Recorder, 'history' | 'details'>,
   { concurrency, nodes }: Run['plan'],
 ): readonly OperationRecord[] {
   const records: OperationRecord[] = [];
@@ -57,8 +57,7 @@ function operationRecords(
     if (type !== 'invoke' || process === 'nemesis') continue;
     const thread = process % concurrency;
     const away = node === nodes[thread % nodes.length] ? undefined : node;
-    const isNewSession = newSessions.has(index) ? (true as const) : undefined;
-    records.push(omitUndefined({ atMs: time / 1e6, thread, f, key, value, node: away, isNewSession }));
+    records.push(omitUndefined({ atMs: time / 1e6, thread, f, key, value, node: away, ...details.get(index) }));
   }
   return records;
 }

@@ -35,7 +35,8 @@ function notingEnd(run: Run, inner: Generator): Generator {
       if (step.kind === 'operation' && isAfterTest(run, context.time, step.operation))
         return { kind: 'pending', rest: notingEnd(run, inner) };
       if (step.kind === 'done' || step.rest === null) {
-        run.load.endedAfterCalls ??= run.history.callCount + Number(step.kind === 'operation');
+        run.load.endedAfterCalls ??=
+          run.history.callCount + Number(step.kind === 'operation' && step.operation.type === 'invoke');
         return step;
       }
       const rest = notingEnd(run, step.rest);

@@ -8,14 +8,15 @@ import { CompactHistory } from '../../history/compact-history.ts';
 import { ValueStore } from '../../history/value-store.ts';
 import { wider } from '../../history/list-reads.ts';
 import type { Statements } from '../check/finished-run.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
 
 export interface Recorder {
   /** All that happened so far; grows. */
   readonly history: CompactHistory;
   /** The SQL of the completed operations, by the indices of their invocations. */
   readonly statements: Statements;
-  /** The indices of the invocations for which a thread gave up its client, although that had no unknown outcome. */
-  readonly newSessions: Set<number>;
+  /** By index, what the history does not show of an invocation, and a replay needs. */
+  readonly details: Map<number, Pick<Invocation, 'isNewSession' | 'retryMs'>>;
   /** Records an invocation. `node` is the node that the client is bound to; the operation may name another. */
   invoke(invocation: Invocation, time: number, node?: string): Operation;
   /**
@@ -52,6 +53,7 @@ class StatementLog {
 export function recorder(sink: (operation: Operation) => void): Recorder {
   const history = new CompactHistory();
   const statements = new StatementLog();
+  const details: Recorder['details'] = new Map();
   let last = 0;
 
   const add = (
@@ -71,8 +73,13 @@ export function recorder(sink: (operation: Operation) => void): Recorder {
   return {
     history,
     statements,
-    newSessions: new Set(),
-    invoke: (invocation, time, bound) => add(invocation, 'invoke', invocation, invocation.node ?? bound, time),
+    details,
+    invoke(invocation, time, bound) {
+      const { isNewSession, retryMs } = invocation;
+      if ((isNewSession ?? retryMs) !== undefined)
+        details.set(history.length, omitUndefined({ isNewSession, retryMs }));
+      return add(invocation, 'invoke', invocation, invocation.node ?? bound, time);
+    },
     complete(invoked, completion, time) {
       if (completion.statements !== undefined) statements.set(invoked.index, completion.statements);
       return add(invoked, completion.type, completion, completion.node ?? invoked.node, time);

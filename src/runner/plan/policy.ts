@@ -45,7 +45,7 @@ export interface SearchPolicy<Profile extends string = string> {
   readonly profiles: Readonly<Record<Profile, ProfilePolicy>>;
   /** The profiles of a campaign's first runs. One that does not apply is skipped. */
   readonly opening: Readonly<Partial<Record<SystemClass, readonly Profile[]>>>;
-  /** Layers, profiles, scenarios, extra steps, conditions, moves and kinds of fault. */
+  /** Layers, profiles, scenarios, extra steps, conditions, loads, moves and kinds of fault. */
   readonly off: readonly string[];
 }
 

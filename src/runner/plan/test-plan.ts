@@ -37,6 +37,7 @@ import { unusedDeclarations } from '../resolve/declarations.ts';
 import { omittedWorkloads } from '../resolve/workload-checks.ts';
 import { declaredDiskFaults, planDisks } from './test-disks.ts';
 import { valueOffsetFor } from './value-offset.ts';
+import { loadsFor, spareThreadsOf } from './loads.ts';
 
 /** Permanent disk damage is limited to this last part of a run, and to at most half of it. */
 const damagedMs = 60_000;
@@ -208,8 +209,11 @@ export function planTest(
   const { system } = ofRun;
   const faults = planFaults(run);
   const hasScenarios = faults.scenarios !== undefined;
+  const drawn = planSchedule(run, faults);
+  const spareThreads = spareThreadsOf(ofRun, drawn);
   const plan: RunPlan = {
     ...ofRun.plan,
+    concurrency: ofRun.plan.concurrency + spareThreads,
     ...(kind !== 'sim' && { cluster: kind }),
     seed,
     settings: {
@@ -220,7 +224,7 @@ export function planTest(
     simulator: kind === 'sim' ? drawSimulator(run, hasScenarios) : {},
     ...(disks.classes.length > 0 && { badDisk: disks.classes }),
     rules: testRules(ofRun.plan),
-    course: planSchedule(run, faults),
+    course: { ...drawn, ...(spareThreads > 0 && { spareThreads }) },
   };
   const about: AboutPlan = {
     clusterReason: reason,
@@ -248,6 +252,7 @@ function planSchedule(run: ResolvedRun, { intervalS, scenarios, isTimed }: Fault
     schedule: isTimed ? withRowsFirst(drawn, run) : drawn,
     // The clients of a protocol all go to its leader, where they meet anyway.
     ...(supports.runPrograms && { hasConflictingUpdates: true as const }),
+    ...loadsFor(run.policy, { ...options, supports, cluster: run.cluster }),
     ...valueOffsetFor(options.system),
     ...choice,
   };

@@ -15,7 +15,7 @@ import { canUpgrade } from '../../../nemesis/faults/upgrade.ts';
 
 export interface TestTarget {
   readonly system: Definition;
-  readonly workload: Pick<Workload, 'name' | 'reads'>;
+  readonly workload: Pick<Workload, 'name' | 'reads' | 'hasMovingSessions'>;
   readonly nodes: number;
   readonly cluster: ClusterKind;
   /** The nodes have a program that the simulated Linux kernel can run on this machine. */
@@ -79,6 +79,8 @@ export function featuresOf({ system, workload, nodes, cluster, isNative, faults 
     playVersionPhases: playScenarios && canUpgrade(system),
     /** Where nothing shows a failover, faults last for minutes. A compose project may have a standby that is no node. */
     outlastTimeouts: !hasStatus && (failOver || (playScenarios && system.compose !== undefined)),
+    /** Clew may add calls to a steady load, and choose their clients. A generator of the user's own is left as it is. */
+    varyLoad: runPrograms && !hasTests && workload.reads !== undefined && workload.hasMovingSessions !== true,
     /** Trials stop a call at one of its steps. */
     holdCalls,
     /** Scenarios choose when and where each call is made. */

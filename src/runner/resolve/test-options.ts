@@ -313,6 +313,10 @@ export interface SeriesOptions {
   readonly faultIntervalS: number | null;
   /** The user has set a time limit. */
   readonly hasTimeLimit: boolean;
+  /** The user has set the rate, so no row of the table of loads adds to it. */
+  readonly hasRate: boolean;
+  /** The user has set the number of clients, so those rows get no spare ones. */
+  readonly hasConcurrency: boolean;
   /** A mutant gets the faults, the workload and the settings that expose it. */
   readonly hints: boolean;
   /** How many runs the test has, each with the next seed. */
@@ -330,7 +334,7 @@ export interface SeriesOptions {
 /** What is needed to print the command that repeats a run. */
 interface Repeatable extends Pick<
   SeriesOptions,
-  'world' | 'faultIntervalS' | 'hasTimeLimit' | 'hints' | 'requiredChecks'
+  'world' | 'faultIntervalS' | 'hasTimeLimit' | 'hasRate' | 'hasConcurrency' | 'hints' | 'requiredChecks'
 > {
   readonly plan: CommonPlan;
   readonly system: SystemFace;
@@ -475,7 +479,7 @@ export const testOptions = {
   },
   concurrency: {
     flag: '--concurrency <n>',
-    help: `number of client threads; 2n is two per node (default: ${defaults.concurrency})`,
+    help: `number of client threads; 2n is two per node (default: ${defaults.concurrency}, and more for the burst of servers)`,
     plan(value, { nodes, workload }) {
       const least = workload.minConcurrency?.(nodes.length) ?? 1;
       const concurrency = concurrencyOf(value ?? defaults.concurrency, nodes.length);
@@ -483,14 +487,16 @@ export const testOptions = {
         throw new UsageError(`the workload ${workload.name} needs a --concurrency of at least ${least}`);
       return { concurrency: Math.max(least, concurrency) };
     },
-    again: ({ plan }) => unless(2 * plan.nodes.length, plan.concurrency),
+    around: (value) => ({ hasConcurrency: value !== undefined }),
+    again: ({ plan, hasConcurrency }) => (hasConcurrency ? plan.concurrency : null),
   },
   rate: {
     flag: '--rate <ops/s>',
-    help: `operations per second of all clients together; 0 is no limit (default: ${defaults.rate})`,
+    help: `operations per second of all clients together; 0 is no limit (default: ${defaults.rate}, and a burst for servers)`,
     takes: 'number',
     course: (value = defaults.rate) => ({ rate: within('rate', value, 0, limits.rate, false) }),
-    again: ({ plan }) => unless<number>(defaults.rate, plan.course.rate),
+    around: (value) => ({ hasRate: value !== undefined }),
+    again: ({ plan, hasRate }) => (hasRate ? plan.course.rate : null),
   },
   mix: {
     flag: '--mix <name=value,…>',

@@ -36,6 +36,8 @@ export interface Invocation {
   readonly node?: string;
   /** @internal The thread opens a new client for it, as its next process. */
   readonly isNewSession?: true;
+  /** @internal A read that waits for its node: while the port is closed, it tries again after this many ms. */
+  readonly retryMs?: number;
   /** @internal A session's final read, which goes to the client's method `final`. */
   readonly readsOwnCopy?: true;
 }

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { realProcesses, type Capabilities } from '../../../src/cluster/faults.ts';
+import { loadsFor } from '../../../src/runner/plan/loads.ts';
 import { planTest } from '../../../src/runner/plan/test-plan.ts';
 import { chooseFaults } from '../../../src/runner/resolve/extensions.ts';
 import { resolveOptions } from '../../../src/runner/resolve/resolve-test.ts';
@@ -191,4 +192,22 @@ it('a reactive test has Byzantine nodes of mixed kinds, and leaves its other fau
   const { course } = await planOf({ system: 'pbft', faults: ['byzantine', 'kill'] });
   const mixed = course.schedule.filter(({ plan }) => plan.shape === 'mixed');
   expect(mixed.map(({ kind }) => kind)).toEqual(['byzantine']);
+});
+
+it.each<[string, Test, number, number]>([
+  ['servers', {}, 5, 12],
+  ['one server', { nodes: 1 }, 5, 8],
+  ['servers with --concurrency', { concurrency: 6 }, 5, 6],
+  ['servers with --rate', { rate: 100 }, 0, 6],
+  ['servers that declare their availability', { fields: { availability: 0.9 } }, 0, 6],
+  ['a protocol', { system: 'raft', nodes: 3 }, 0, 6],
+])('the rows of the table of loads, and the clients, in a test of %s', async (_name, test, rows, clients) => {
+  const { course, concurrency } = await planOf(test);
+  expect([course.loads?.length ?? 0, concurrency]).toEqual([rows, clients]);
+});
+
+it.each(['existing', 'kubernetes', 'ssh'] as const)('no row adds calls on %s', (cluster) => {
+  const target = { system: {}, supports: { varyLoad: true, checkByKey: true } } as Parameters<typeof loadsFor>[1];
+  expect(loadsFor({ off: [] }, { ...target, cluster: 'netns' }).loads).toContain('denseBurst');
+  expect(loadsFor({ off: [] }, { ...target, cluster })).toEqual({});
 });

@@ -9,7 +9,7 @@ import { runTest } from '../../../src/runner/run-test.ts';
 
 const parts = new URL('./parts.mjs', import.meta.url).href;
 const names =
-  'ask, base, cell, defineSystem, defineWorkload, delay, impossible, mix, read, Refused, registerClient, repeat, stepWith, storeWith, update, withFinalRead';
+  'ask, base, cell, defineSystem, defineWorkload, delay, impossible, mix, read, Refused, registerClient, repeat, sleep, stepWith, storeWith, update, withFinalRead';
 let modules = 0;
 
 /** `fields` is the source of fields that replace those of `base`. Clew records the settings by name, so each has its own. */

@@ -1,8 +1,8 @@
 // Parts of definitions for store.mjs, from which tests make one with a slip and one without.
-import { defineWorkload, delay, impossible, mix, read, repeat, update } from 'clew/workload';
+import { defineWorkload, delay, impossible, mix, read, repeat, sleep, update } from 'clew/workload';
 
 export { defineSystem, Refused } from 'clew/system';
-export { defineWorkload, delay, impossible, mix, read, repeat, update };
+export { defineWorkload, delay, impossible, mix, read, repeat, sleep, update };
 
 export async function ask({ host }, ...call) {
   const response = await fetch(`http://${host}:8080/${encodeURIComponent(JSON.stringify(call))}`);

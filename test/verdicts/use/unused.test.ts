@@ -98,6 +98,22 @@ describe('workloads', () => {
     expect(reason).toMatch(/^the workload's generator ended after 2 calls, and no operation was tried/);
     expect(lines).toContain('callback generator: it ended after 2 calls, so the rest of the run had no load');
   });
+
+  it.each([
+    ['sleeps', 'repeat(sleep(1000))', 'it only slept or waited'],
+    ['sleeps once', 'sleep(1000)', 'it ended after 0 calls'],
+    ['has ended', `call.write({ key: 'x', input: 1 })`, 'it ended after 1 call'],
+  ])('a generator that %s during all faults leaves the test unknown', async (_name, calls, reason) => {
+    const fields = `generator: ({ call }) => ${calls}, finalGenerator: ({ call }) => call.read({ key: 'x' })`;
+    const { exitCode, lines } = await testStore(folder, `workloads: [cell({ ${fields} })]`, {
+      faults: ['kill'],
+      timeLimitS: 8,
+    });
+    expect([exitCode, lines]).toEqual([
+      2,
+      expect.arrayContaining([`callback generator: ${reason}, so no fault met a call`]),
+    ]);
+  });
 });
 
 describe('callbacks', () => {
@@ -214,7 +230,10 @@ describe('nodes', () => {
   });
 
   it('a node whose reads fail while it is down has been used', async () => {
-    const { checks } = await testStore(folder, `sizes: [3], consistency: 'eventual', settlesWithinS: 1`, kills);
+    const { checks } = await testStore(folder, `sizes: [3], consistency: 'eventual', settlesWithinS: 1`, {
+      ...kills,
+      timeLimitS: 12,
+    });
     expect(checks.filter(({ kind }) => (kind as string) === 'node')).toMatchObject([{ name: 'n2', status: 'passed' }]);
   });
 });

@@ -1,7 +1,8 @@
-/** Reports a generator of the user's that has ended while the run still needed calls. */
+/** Reports a generator of the user's that has ended, or made no calls, while the run still needed them. */
 
 import { useCheck, type Check } from '../../../../checkers/checks.ts';
 import { count } from '../../../history/format.ts';
+import { finalRestartShape, nemesisRecord } from '../../../history/nemesis-record.ts';
 import { isUsersWorkload } from '../../../workloads/declared.ts';
 import { nameInWorkload } from '../../resolve/workload-checks.ts';
 import type { FinishedRun } from '../finished-run.ts';
@@ -18,11 +19,26 @@ const needsEndlessLoad = ({ kind, underTest }: FinishedRun): boolean =>
 const describeEnd = ({ load: { endedAfterCalls } }: FinishedRun): string | null =>
   endedAfterCalls === null ? null : `ended after ${count(endedAfterCalls, 'call')}`;
 
+/** The final reads alone would then stand for the whole test. */
+function hasMissedFaults({ kind, history, load }: FinishedRun): boolean {
+  const [first] = nemesisRecord(history).faults;
+  return (
+    kind.name === 'test' && first !== undefined && first.shape !== finalRestartShape && load.latestEndNs < first.fromNs
+  );
+}
+
 export function generatorChecks(run: FinishedRun): readonly Check[] {
   if (!needsEndlessLoad(run)) return [];
   const end = describeEnd(run);
-  const reason = end && `it ${end}, so the rest of the run had no load`;
-  return [useCheck('callback', nameInWorkload('generator', run.underTest), reason)];
+  const name = nameInWorkload('generator', run.underTest);
+  if (hasMissedFaults(run))
+    return [
+      {
+        ...useCheck('callback', name, `it ${end ?? 'only slept or waited'}, so no fault met a call`),
+        isRequired: true,
+      },
+    ];
+  return [useCheck('callback', name, end && `it ${end}, so the rest of the run had no load`)];
 }
 
 /** Without calls, several checks can't decide, and their own advice would not help. */

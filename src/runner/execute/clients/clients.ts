@@ -25,7 +25,7 @@ export interface ClientOptions extends PoolOptions, ThreadsOptions {
   readonly onError?: (error: Error) => void;
 }
 
-export type SingleCall = What & Pick<Invocation, 'isNewSession'>;
+export type SingleCall = What & Pick<Invocation, 'isNewSession' | 'retryMs'>;
 
 /** A source that the clients are following. */
 interface Followed {
@@ -183,6 +183,11 @@ export class Clients implements ClientControl {
   async idle(): Promise<void> {
     await this.until(() => this.#threads.areAllIdle());
     await this.#gap();
+  }
+
+  /** Ends the sleeps that a generator has begun. */
+  cancelSleeps(): void {
+    this.#threads.cancelSleeps();
   }
 
   /** Resolves to undefined if the run ends before `work` does. */

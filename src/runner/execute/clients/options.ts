@@ -18,6 +18,7 @@ export function clientOptions(
     concurrency,
     nodeCount: nodes.length,
     seed,
+    listens: cluster.listens && ((node) => cluster.listens?.(node) === true),
     gapMs: kind.name === 'trials' ? trialGapMs : gapMs,
     open(thread, process) {
       const node = nodes[thread % nodes.length] ?? '';

@@ -7,6 +7,7 @@ import { plainReads } from '../../../workloads/reads.ts';
 import type { Run } from '../run.ts';
 import type { Source } from './source.ts';
 import type { Call } from './threads.ts';
+import type { SingleCall } from './clients.ts';
 
 /** The workload's own calls in a run. */
 export interface ClientLoad extends Pick<Source, 'update'> {
@@ -26,7 +27,7 @@ export const drawsMax = 64;
 export interface CallRequest {
   readonly node: NodeId;
   /** The call itself, or a test that selects it from the workload's generator, which alone can give it unique values. */
-  readonly call: What | ((drawn: What) => boolean);
+  readonly call: SingleCall | ((drawn: What) => boolean);
   /** Replaces the key of a drawn update that may go to any key. */
   readonly key?: string | undefined;
   /** The client is opened again first, so it has no token and no connection. */

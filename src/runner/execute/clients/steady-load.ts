@@ -10,6 +10,7 @@ import type { What } from '../../../workloads/mix.ts';
 import type { Run } from '../run.ts';
 import { choosesCalls, drawsMax, withKey, type ClientLoad } from './requests.ts';
 import { GeneratorSource } from './source.ts';
+import type { ThreadChoice } from './thread-choice.ts';
 
 /** A load that only has to show what is served needs no more, and a wait may last for minutes. */
 const slowLoad = { intervalNs: 50e6, burst: 20 } as const;
@@ -18,6 +19,7 @@ export class SteadyLoad extends GeneratorSource implements ClientLoad {
   /** While it holds, the calls are as far apart as after `slowDown`. */
   isSpaced = (): boolean => false;
   readonly #run: Run;
+  readonly #threads: ThreadChoice | undefined;
   /** The longest interval between two calls; 0 is as fast as possible. */
   readonly #spreadNs: number;
   readonly #seed: number;
@@ -30,10 +32,11 @@ export class SteadyLoad extends GeneratorSource implements ClientLoad {
   #key: string | undefined;
   #isExhausted = false;
 
-  /** `rate` is in calls a second; 0 is as fast as possible. */
-  constructor(run: Run, generator: Generator, rate: number) {
+  /** `rate` is in calls a second; 0 is as fast as possible. Without `threads`, any idle one gets the next call. */
+  constructor(run: Run, generator: Generator, rate: number, threads?: ThreadChoice) {
     super(generator);
     this.#run = run;
+    this.#threads = threads;
     this.#spreadNs = rate > 0 ? 2e9 / rate : 0;
     this.#seed = keyOf(run.plan.seed, 'rate');
   }
@@ -83,7 +86,7 @@ export class SteadyLoad extends GeneratorSource implements ClientLoad {
     const { clients, cutoff, history } = this.#run;
     if (clients.isQuiet() || cutoff.throttles(context.time / 1e6, history.callCount))
       return { kind: 'pending', rest: this.generator };
-    const step = this.generator.next(context);
+    const step = this.generator.next(this.#threads?.narrow(context) ?? context);
     this.#isExhausted = step.kind === 'done';
     if (step.kind !== 'operation') return step;
     const time = Math.max(
@@ -111,6 +114,8 @@ export class SteadyLoad extends GeneratorSource implements ClientLoad {
 
   override update(context: Context, event: Operation): void {
     if (event.type === 'invoke') this.#lastCallNs = event.time;
+    else this.#run.load.latestEndNs = event.time;
+    this.#threads?.onEvent(event);
     super.update(context, event);
   }
 }

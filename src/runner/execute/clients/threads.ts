@@ -20,6 +20,7 @@ import type { Completion } from '../../../workloads/workload.ts';
 import type { Recorder } from '../recorder.ts';
 import type { ClientPool } from './pool.ts';
 import type { Source } from './source.ts';
+import { sendUntilServed } from './waiting-read.ts';
 
 export interface Call {
   readonly thread: number;
@@ -36,7 +37,9 @@ export interface ThreadsOptions {
   readonly startMs: () => number;
   readonly concurrency: number;
   readonly seed: number;
-  readonly record: Pick<Recorder, 'invoke' | 'complete' | 'newSessions'>;
+  readonly record: Pick<Recorder, 'invoke' | 'complete'>;
+  /** Absent where only a call shows whether a node's port is open. */
+  readonly listens?: ((node: string) => boolean) | undefined;
 }
 
 /** The source that gets the events of a call. */
@@ -100,13 +103,12 @@ export class Threads {
 
   /** Begins a call at the time of the latest `context`. The thread has to be idle. */
   begin(thread: number, requested: Invocation, owner: Owner): Call {
-    const { record } = this.#options;
-    const { isNewSession = false } = requested;
+    const { record, clock, listens } = this.#options;
+    const { isNewSession = false, retryMs } = requested;
     if (isNewSession) this.#replaceProcess(thread);
     const own = isNewSession ? { ...requested, process: this.#context.processOf(thread) } : requested;
     const { invocation, node, send } = this.#pool.prepare(thread, own);
     const call: Call = { thread, invocation: record.invoke(invocation, this.#context.time, node), completion: null };
-    if (isNewSession) record.newSessions.add(call.invocation.index);
     const task = this.#occupy({ thread, owner, call });
     owner?.update(this.#context, call.invocation);
     const onThrow = (thrown: unknown): void => {
@@ -115,7 +117,10 @@ export class Threads {
       this.#end(task, { type: 'info', value: call.invocation.value, error });
     };
     try {
-      send().then((completion) => this.#end(task, completion), onThrow);
+      const isListening = () => listens?.(node ?? '');
+      const isAbandoned = () => this.#tasks[thread] !== task;
+      const sent = retryMs === undefined ? send() : sendUntilServed({ clock, send, retryMs, isListening, isAbandoned });
+      sent.then((completion) => this.#end(task, completion), onThrow);
     } catch (error) {
       onThrow(error);
     }

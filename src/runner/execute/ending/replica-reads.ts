@@ -4,6 +4,7 @@ import { comparable, typesByUpdate, valueTypeIn } from '../../../../checkers/eve
 import { keysOf } from '../../../workloads/reads.ts';
 import type { Run } from '../run.ts';
 import { callAt, choosesCalls, readOf, serversOf, type ClientLoad } from '../clients/requests.ts';
+import { operationOf } from '../../watch/service/table.ts';
 
 /** More reads would take longer than the wait that they replace. */
 const readsMax = 3000;
@@ -11,7 +12,8 @@ const readsMax = 3000;
 /** Returns a function that resolves to whether all servers return the same data. It skips the keys on which they have agreed. */
 export function replicaReads(run: Run, load: ClientLoad): () => Promise<boolean> {
   const { history, watchers, requirements, underTest, cluster } = run;
-  const { table } = watchers.service;
+  const { table, standbys, faultFree } = watchers.service;
+  const healedAtMs = (): number => faultFree()?.sinceMs ?? Infinity;
   const servers = serversOf(run);
   const type = typesByUpdate.get(underTest.workload.updates?.[0] ?? '');
   const agreed = new Set<string>();
@@ -19,9 +21,11 @@ export function replicaReads(run: Run, load: ClientLoad): () => Promise<boolean>
   const agreeOn = async (key: string): Promise<boolean> => {
     const read = readOf(run, key);
     if (read === null) return false;
+    // A standby that refuses all reads shows no lag. The final reads leave it out, too.
+    const serving = requirements.isConvergence ? null : standbys.nodesServing(operationOf(read), healedAtMs());
     // A read that names its node shows that node's own copy.
     const results = await Promise.all(
-      servers.map((node) =>
+      (serving ?? servers).map((node) =>
         callAt(run, load, { node, call: requirements.isConvergence && read.f === 'read' ? { ...read, node } : read }),
       ),
     );

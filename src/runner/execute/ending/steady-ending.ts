@@ -37,6 +37,8 @@ export async function recoverUnderLoad(run: Run, load: SteadyLoad, period: Perio
   const { supports, clients } = run;
   // The client of a protocol goes from node to node by itself, so its load already asks each of them.
   await (supports.runPrograms ? askServers(run, load, period) : watchProtocol(run, load, period));
+  // A sleep of the workload must not outlast the time limit.
+  clients.cancelSleeps();
   await clients.idle();
   if (period.healsAgain) await clients.unlessEnded(heal(run, []));
 }

@@ -5,6 +5,8 @@ import { SkewCoverage } from '../../../../nemesis/scenarios/skew-coverage.ts';
 import type { Json } from '../../../core/json.ts';
 import { isInOutage } from '../../check/service.ts';
 import type { Run } from '../run.ts';
+import type { LoadRows } from '../clients/load-rows.ts';
+import { baseName } from '../../../history/nemesis-record.ts';
 
 /** Under other faults, a measurement of these waits for seconds and proves little. Once one has had an effect, they are only sampled there. */
 const slowToMeasure = ['partition', 'packet', 'pause', 'clock', 'membership'];
@@ -14,13 +16,15 @@ export class PlannedFaults {
   readonly tested = new Set<string>();
   readonly skew: SkewCoverage;
   readonly #run: Run;
+  readonly #rows: LoadRows | undefined;
   /** The kinds that have had an effect. */
   readonly #effective = new Set<string>();
   #isComposing = false;
   #mayWait = true;
 
-  constructor(run: Run) {
+  constructor(run: Run, rows?: LoadRows) {
     this.#run = run;
+    this.#rows = rows;
     this.skew = new SkewCoverage(run.time.nowMs);
   }
 
@@ -35,7 +39,9 @@ export class PlannedFaults {
       isOnlySampled: isInHurry && slowToMeasure.includes(kind),
     });
     const onEnd = this.skew.onFault(kind, plan);
+    const beforeEnd = this.#rows?.watchFault(baseName(kind));
     const release = async (): Promise<void> => {
+      await beforeEnd?.();
       const toNs = nowNs();
       onEnd();
       if ((await end())?.effect !== 'observed') return;

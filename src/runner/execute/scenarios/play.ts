@@ -31,6 +31,7 @@ import { toleratesMinority } from '../../resolve/claims.ts';
 import { timeoutsOf } from '../../plan/timeouts.ts';
 import { playVersionPhases, type PhaseOptions } from '../../../../nemesis/scenarios/version-phases.ts';
 import { versionPhases } from '../../../definitions/version-phases.ts';
+import type { LoadRows } from '../clients/load-rows.ts';
 
 const startsWithinMs = 30_000;
 /** Where operations don't show whether the system serves, no wait for one lasts longer. */
@@ -38,6 +39,7 @@ const blindWaitMs = 2000;
 
 interface SteadyParts {
   readonly load: ClientLoad;
+  readonly rows: LoadRows;
   readonly pause: Pause;
   readonly readBack: ReadBack;
 }
@@ -46,12 +48,19 @@ interface SteadyParts {
 export function playUnderSteadyLoad(
   run: Run,
   scenarios: ScenarioPlan,
-  { load, pause, readBack }: SteadyParts,
+  { load, rows, pause, readBack }: SteadyParts,
 ): Promise<void> {
   return play(run, scenarios, {
     schedule: scheduledFaults(run.plan).filter(({ kind }) => kind !== 'upgrade' || !hasVersionPhases(run)),
     pause,
-    loadOf: (wait) => steadyLoad(wait, (meanwhile) => readBack.readLatest(meanwhile)),
+    loadOf: (wait) => ({
+      ...steadyLoad(wait, (meanwhile) => readBack.readLatest(meanwhile)),
+      start: (mix, node) => mix === 'read' && node !== undefined && rows.readLatestAt(node, 'cutOffReads'),
+      ...(rows.has('denseBurst') && { densely: (fault) => rows.densely(fault) }),
+      ...(rows.has('overlappingCalls') && { overlap: () => rows.overlap() }),
+      ...(rows.has('idleThenReads') && { onIdle: () => rows.count('idleThenReads') }),
+    }),
+    planned: new PlannedFaults(run, rows),
     primitives: primitiveFaults(run, pause),
     load,
     ...(hasVersionPhases(run) && { earlierData: readBack }),
@@ -69,6 +78,7 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
   await play(run, scenarios, {
     loadOf: (wait) => measuringFailovers(load, wait),
     schedule: [],
+    planned: new PlannedFaults(run),
     primitives: parts.faults,
     load: loadInRounds(parts),
     pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.abort.signal.aborted),
@@ -88,6 +98,7 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
 
 type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario'> &
   Pick<GroupOptions, 'pause' | 'loadOf'> & {
+    readonly planned: PlannedFaults;
     readonly primitives: PrimitiveFaults;
     readonly load: ClientLoad;
     /** Present if the scenarios are played in each phase of an upgrade. */
@@ -97,11 +108,10 @@ type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario'> &
 async function play(
   run: Run,
   scenarios: ScenarioPlan,
-  { schedule, pause, primitives, load, loadOf, earlierData, ...forDriver }: PlayOptions,
+  { schedule, pause, planned, primitives, load, loadOf, earlierData, ...forDriver }: PlayOptions,
 ): Promise<void> {
   const { plan, underTest, cluster, time, played, supports } = run;
   const { triedSites, ending } = scenarios;
-  const planned = new PlannedFaults(run);
   const isInitial = ({ kind }: ScheduledFault): boolean =>
     underTest.faults.some(({ name, isInborn }) => name === kind && isInborn === true);
   const later = schedule.filter((fault) => !isInitial(fault));
@@ -245,6 +255,7 @@ function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOpti
       mayHideLeader: supports.runPrograms,
       nowMs: time.nowMs,
       backoffMs: () => backoffMs(time.nowMs()),
+      slowdownSince: (fromMs) => run.cluster.clock.slowdownSince?.(time.startMs() + fromMs) ?? 1,
       callEveryMs: rate > 0 ? 1000 / rate : 0,
       needsTime: () => majority?.needsTime(time.nowMs()) === true,
     });

@@ -21,6 +21,8 @@ import { playUnderSteadyLoad } from '../scenarios/play.ts';
 import { ReadBack } from '../scenarios/read-back.ts';
 import { optionsOf } from '../workload-options.ts';
 import type { Schedule } from './schedule.ts';
+import { LoadRows } from '../clients/load-rows.ts';
+import { ThreadChoice } from '../clients/thread-choice.ts';
 
 /** The share of reads of the other clients, when some only read. */
 const readsOfWriters = 0.2;
@@ -28,29 +30,35 @@ const readsOfWriters = 0.2;
 export function steadySchedule(run: Run, drawn: DrawnSchedule): Schedule {
   const { scenarios, time } = run;
   const options = scenarios === null ? optionsOf(run, drawn.mix) : withReaders(run, drawn.mix);
-  const load = steadyLoadOf(run, drawn, options);
+  const threads = new ThreadChoice(run, drawn.rate);
+  const load = steadyLoadOf(run, drawn, options, run.supports.varyLoad ? threads : undefined);
+  const rows = new LoadRows(run, load, threads);
   const period = periodOf(run, drawn);
   const pause = pauseUntilCutoff(run);
   return {
     load,
     async injectFaults() {
       if (scenarios === null) await playTimed(run, load, drawn, period.healAtMs);
-      else await playUnderSteadyLoad(run, scenarios, { load, pause, readBack: new ReadBack(run, load, options) });
+      else await playUnderSteadyLoad(run, scenarios, { load, rows, pause, readBack: new ReadBack(run, load, options) });
       await pause(period.healAtMs - time.nowMs());
       return true;
     },
     lasting: drawn.lasting,
-    recover: () => recoverUnderLoad(run, load, period).then(() => true),
+    async recover() {
+      rows.stop();
+      await recoverUnderLoad(run, load, period);
+      return true;
+    },
     finalPhase: () => wholeFinalPhase(run, options),
   };
 }
 
 /** The workload's operations, at the plan's rate. */
-function steadyLoadOf(run: Run, drawn: DrawnSchedule, options: WorkloadOptions): SteadyLoad {
+function steadyLoadOf(run: Run, drawn: DrawnSchedule, options: WorkloadOptions, threads?: ThreadChoice): SteadyLoad {
   const calls = callable(run, loadOf(run, options));
   const overlapping = drawn.hasConflictingUpdates === true ? withConflicts(run, calls) : calls;
   const evidence = new EvidenceKeys(run);
-  const load = new SteadyLoad(run, withEndingKeys(run, drawn, overlapping, evidence), drawn.rate);
+  const load = new SteadyLoad(run, withEndingKeys(run, drawn, overlapping, evidence), drawn.rate, threads);
   // A campaign makes up for its misses by the number of its faults.
   if (run.kind.name === 'test' && run.supports.runPrograms && choosesCalls(run))
     run.faults.nemesis.aroundStart = (kind, start) =>

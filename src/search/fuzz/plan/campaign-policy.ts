@@ -8,6 +8,7 @@ import { scenarioMixes as mixes } from '../../../../nemesis/scenarios/mixes.ts';
 import type { PolicyChanges } from '../../../store/campaign.ts';
 import { openingRunsMax } from '../../../store/opening.ts';
 import { trialMoves } from '../../../store/plan.ts';
+import { loadRows } from '../../../../nemesis/scenarios/loads.ts';
 
 const profiles = {
   failovers: { share: 2, scenarios: mixes.failovers, openingScenarios: mixes.firstFailovers },
@@ -159,7 +160,11 @@ export function checkPolicyChanges(changes: unknown, faults: readonly string[]):
   const namesOutOf = (known: readonly string[], max?: number): Check =>
     optional(list(`a list out of ${[...new Set(known)].join(', ')}`, (name) => known.includes(name as string), max));
   const check = only({
-    off: namesOutOf([...[layers, profiles, scenarios, conditions].flatMap(Object.keys), ...trialMoves, ...faults]),
+    off: namesOutOf([
+      ...[layers, profiles, scenarios, conditions, loadRows].flatMap(Object.keys),
+      ...trialMoves,
+      ...faults,
+    ]),
     shares: optional(only(Object.fromEntries(Object.keys(profiles).map((name) => [name, optional(number())])))),
     opening: namesOutOf(Object.keys(profiles), openingRunsMax),
   });

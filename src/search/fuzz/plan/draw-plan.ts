@@ -29,6 +29,7 @@ import { isClaimed } from '../../../runner/resolve/claims.ts';
 import { currentPlanVersion } from '../../../store/plan-version.ts';
 import { valueOffsetFor } from '../../../runner/plan/value-offset.ts';
 import { campaignRules } from '../../../runner/plan/rules.ts';
+import { loadsFor } from '../../../runner/plan/loads.ts';
 
 /** What a profile fixes. The rest is drawn. */
 export interface Choices {
@@ -90,6 +91,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
       schedule: faults,
       lasting,
       ...(setup.supports.runPrograms && { hasConflictingUpdates: true as const }),
+      ...loadsFor(setup.policy, { system, supports: setup.supports, cluster: 'sim' }),
       ...valueOffsetFor(system),
       ...(faultModules.length === 0 ? {} : { faultModules }),
     },

@@ -1,0 +1,186 @@
+/** Makes the calls of [the table of loads](../../../../nemesis/scenarios/loads.ts) beside a steady load. */
+
+import type { LoadRow } from '../../../../nemesis/scenarios/loads.ts';
+import type { NodeId } from '../../../definitions/protocol.ts';
+import { drawnPart } from '../../../store/plan.ts';
+import type { What } from '../../../workloads/mix.ts';
+import { keysOf } from '../../../workloads/reads.ts';
+import type { Run } from '../run.ts';
+import {
+  isForeground,
+  isForegroundUpdate,
+  readOf,
+  serversOf,
+  startAt,
+  type ClientLoad,
+  type CallRequest,
+} from './requests.ts';
+import { isRefusedByStandby, type ThreadChoice } from './thread-choice.ts';
+import type { Call } from './threads.ts';
+import { waitsForMs } from './waiting-read.ts';
+
+/**
+ * The bursts of a run have this many updates for each second of its faults, and this share of their time, so that a slow
+ * server gets fewer. Reads and refused calls may make up the rest of `callsPerUpdate`.
+ */
+const bursts = { updatesPerS: 50, updatesMax: 2000, timeShare: 0.1, callsPerUpdate: 2, afterFailureMs: 5 } as const;
+/** A node that starts gets at most this many waiting reads in a row, which try ever less often. */
+const waitingReads = { count: 15, retryMsMax: 16 } as const;
+const overlaps = { updates: 30, readsPerNode: 4, withinMs: 1000 } as const;
+/** The time for a read to reach a node before its fault ends. */
+const arrivalMs = 5;
+
+export class LoadRows {
+  readonly #run: Run;
+  readonly #load: ClientLoad;
+  readonly #threads: ThreadChoice;
+  readonly #rows: readonly string[];
+  /** What is left for bursts. */
+  readonly #budget: { updates: number; ms: number };
+  #isOver = false;
+
+  constructor(run: Run, load: ClientLoad, threads: ThreadChoice) {
+    const { loads = [], reactive: { untilMs } = { untilMs: 0 } } = drawnPart(run.plan);
+    this.#run = run;
+    this.#load = load;
+    this.#threads = threads;
+    this.#rows = loads.filter((row) => run.plan.avoid?.includes(row) !== true);
+    this.#budget = { updates: (bursts.updatesPerS * untilMs) / 1000, ms: bursts.timeShare * untilMs };
+    if (!this.has('firstReads')) return;
+    // The first of several reads arrives sooner. One client of the node stays with the load.
+    const readers = Math.max(1, Math.floor(run.plan.concurrency / run.plan.nodes.length) - 1);
+    run.cluster.onEvent(({ kind, node }) => {
+      // The event comes within a turn of the simulator, which must not run a client.
+      if (kind !== 'start') return;
+      for (let i = 0; i < readers; i++) run.cluster.clock.after(0, () => void this.#waitAt(node).catch(run.abort.fail));
+    });
+  }
+
+  has(row: LoadRow): boolean {
+    return this.#rows.includes(row);
+  }
+
+  /** The ending makes its own calls. */
+  stop(): void {
+    this.#isOver = true;
+  }
+
+  /** All clients call without a pause, and go on while `fault` starts. Resolves to undefined if no burst is left. */
+  async densely<Result>(fault: () => Promise<Result>): Promise<Result | undefined> {
+    const run = this.#run;
+    const { plan, clients, time, abort } = run;
+    const { view } = run.watchers.replication;
+    const wanted = Math.min(bursts.updatesMax, this.#budget.updates);
+    if (wanted <= 0 || this.#budget.ms <= 0) return undefined;
+    const [before, fromMs] = [view.updates, time.nowMs()];
+    const state = { callsLeft: bursts.callsPerUpdate * wanted };
+    const keepCalling = async (node: NodeId): Promise<void> => {
+      const request = { node, call: (drawn: What) => isForeground(run, drawn) };
+      while (state.callsLeft-- > 0) {
+        const { completion = null } = (await this.#call(request, () => state.callsLeft < 0)) ?? {};
+        if (completion === null) return;
+        if (isRefusedByStandby(run, completion)) await clients.sleep(this.#threads.restMs);
+        else if (!run.watchers.service.table.isServed(completion)) await clients.sleep(bursts.afterFailureMs);
+      }
+    };
+    for (let thread = 0; thread < plan.concurrency; thread++)
+      keepCalling(plan.nodes[thread % plan.nodes.length] ?? '').catch(abort.fail);
+    await clients.until(() => view.updates - before >= wanted || state.callsLeft <= 0, this.#budget.ms);
+    this.#budget.updates -= wanted;
+    this.#budget.ms -= time.nowMs() - fromMs;
+    this.count('denseBurst', view.updates - before);
+    return fault().finally(() => (state.callsLeft = -1));
+  }
+
+  /** Reads a key at each node, again and again, while an update of it is in flight. */
+  async overlap(): Promise<void> {
+    const run = this.#run;
+    const { table } = run.watchers.service;
+    const endMs = run.time.nowMs() + overlaps.withinMs;
+    const isLate = (): boolean => run.time.nowMs() >= endMs;
+    const rounds = async (): Promise<void> => {
+      for (let round = 0; round < overlaps.updates; round++) {
+        const request = {
+          node: table.updates.last?.call.node ?? '',
+          call: (drawn: What) => isForegroundUpdate(run, drawn),
+        };
+        const update = await startAt(run, this.#load, request, isLate);
+        const read = update && readOf(run, keysOf(update.invocation).at(-1) ?? '');
+        if (update === null || read === null) return;
+        const hasEnded = (): boolean => update.completion !== null || isLate();
+        const keepReading = async (node: NodeId): Promise<void> => {
+          for (let reads = 0; reads < overlaps.readsPerNode; reads++) {
+            if ((await this.#call({ node, call: read }, hasEnded))?.completion?.type !== 'ok') return;
+            this.count('overlappingCalls');
+          }
+        };
+        for (const node of serversOf(run)) keepReading(node).catch(run.abort.fail);
+        await run.clients.until(hasEnded, overlaps.withinMs);
+      }
+    };
+    await run.clients.paused(rounds);
+  }
+
+  /** Call it when a fault has begun, and its result just before that ends. It reads at the nodes which are out what they have missed. */
+  watchFault(kind: string): () => Promise<void> {
+    const { plan, clients, faults, watchers } = this.#run;
+    const row = kind === 'pause' ? 'firstReads' : 'cutOffReads';
+    if (!this.has(row) || !['pause', 'partition'].includes(kind)) return () => Promise.resolve();
+    const out = watchers.replication.view.unavailable().filter((node) => serversOf(this.#run).includes(node));
+    // Any call would block at a paused node, and leave no client for the read.
+    const paused = out.filter((node) => faults.target.state(node).status === 'paused');
+    const idle = paused.flatMap((node) => clients.idleAt(plan.nodes.indexOf(node)).slice(-1));
+    const releases = idle.map((thread) => this.#threads.reserve(thread));
+    return async () => {
+      const started = out.filter((node) => this.readLatestAt(node, row));
+      for (const release of releases) release();
+      if (started.length > 0) await clients.sleep(arrivalMs);
+    };
+  }
+
+  /** Starts a read of the key of the latest update, unless all clients of the node are busy. Returns whether it has. */
+  readLatestAt(node: NodeId, row: LoadRow): boolean {
+    const { plan, clients } = this.#run;
+    const thread = plan.nodes.includes(node) ? clients.idleAt(plan.nodes.indexOf(node)).at(-1) : undefined;
+    const read = this.has(row) && !clients.isQuiet() ? this.#latestRead() : null;
+    if (thread === undefined || read === null) return false;
+    clients.start(thread, read, this.#load);
+    this.count(row);
+    return true;
+  }
+
+  async #waitAt(node: NodeId): Promise<void> {
+    const { silentSinceMs } = this.#run.watchers.service.restarts;
+    const startedMs = silentSinceMs.get(node);
+    const isTooLate = (): boolean => this.#isOver || silentSinceMs.get(node) !== startedMs;
+    if (startedMs === undefined || !serversOf(this.#run).includes(node)) return;
+    for (let tries = 0; tries < waitingReads.count; tries++) {
+      const read = this.#latestRead();
+      const retryMs = Math.min(2 ** tries, waitingReads.retryMsMax);
+      const call = read && (await this.#call({ node, call: { ...read, retryMs } }, isTooLate));
+      if (!call?.completion) return;
+      if (call.completion.type === 'ok') return this.count('firstReads');
+      // Its port is open, and it refuses.
+      if (call.completion.time - call.invocation.time < 1e6 * waitsForMs) return;
+    }
+  }
+
+  #latestRead(): What | null {
+    const update = this.#run.watchers.service.table.updates.last?.call;
+    const key = update && keysOf(update).at(-1);
+    return key === undefined ? null : readOf(this.#run, key);
+  }
+
+  /** Without the pause after other single calls. */
+  async #call(request: CallRequest, isTooLate: () => boolean): Promise<Call | null> {
+    const call = await startAt(this.#run, this.#load, request, isTooLate);
+    if (call !== null) await this.#run.clients.ended([call]);
+    return call;
+  }
+
+  /** For the verdict. */
+  count(row: LoadRow, calls = 1): void {
+    const { rows } = this.#run.load;
+    if (calls > 0) rows.set(row, (rows.get(row) ?? 0) + calls);
+  }
+}
