@@ -159,9 +159,10 @@ export class LoadRows {
       const retryMs = Math.min(2 ** tries, waitingReads.retryMsMax);
       const call = read && (await this.#call({ node, call: { ...read, retryMs } }, isTooLate));
       if (!call?.completion) return;
-      if (call.completion.type === 'ok') return this.count('firstReads');
-      // Its port is open, and it refuses.
-      if (call.completion.time - call.invocation.time < 1e6 * waitsForMs) return;
+      const { type, time } = call.completion;
+      if (type === 'ok') this.count('firstReads');
+      // A read that fails sooner was refused at an open port.
+      if (type === 'ok' || time - call.invocation.time < 1e6 * waitsForMs) return;
     }
   }
 
