@@ -54,7 +54,13 @@ const mistakes: readonly (readonly [title: string, edits: Edits, step: string, c
     'client:',
   ],
   ['a cas that takes a pair', { '(key, from, to)': '(key, [from, to])' }, 'methods', /three parameters/, 'cas:'],
-  ['a cas without a result', { [cas]: `${cas}.then(() => {})` }, 'methods', /did not return false/, 'cas:'],
+  [
+    'a cas without a result',
+    { [cas]: `${cas}.then(() => {})` },
+    'methods',
+    /returned undefined, expected true or false/,
+    'cas:',
+  ],
   [
     'a standby whose refusal is a plain error',
     { 'refusedStatuses: [421],': '' },
