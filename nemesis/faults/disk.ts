@@ -110,6 +110,7 @@ interface FaultyNode {
 
 const noResponse: Finding = { effect: 'unknown', detail: 'was down or did not answer' };
 
+/** Makes the node's disk faulty, and notes its state before that, with which the effect is compared. */
 async function hold(target: NemesisTarget, node: NodeId, fault: Parameters<NemesisTarget['addDiskTrouble']>[1]) {
   const seen = target.state(node).status === 'running' ? await target.observe(node) : null;
   // Looking at a real disk suspends its faults, so one that has data now is not looked at again.
@@ -157,7 +158,7 @@ async function slow(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault
   const nodes = planNodes(plan, 'nodes', target.nodes);
   const syncMs = planNumber(plan, 'syncMs');
   const held = await holdAll(nodes, (node) => hold(target, node, { kind: 'slow', syncMs }));
-  return steady(target, nodes, { syncMs }, held, (faulty) =>
+  return lastingFault(target, nodes, { syncMs }, held, (faulty) =>
     watchDisk(target, faulty, ({ lastSyncMs, waitingMs }, syncsSince, isLast) => {
       const tookMs = Math.max(syncsSince > 0 ? (lastSyncMs ?? 0) : 0, waitingMs);
       if (tookMs >= syncMs) return { effect: 'observed', detail: `took ${durationText(tookMs)} for a sync` };
@@ -174,7 +175,7 @@ async function stall(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFaul
   const nodes = planNodes(plan, 'nodes', target.nodes);
   const diskFault = { kind: 'stall', ...(plan['mayExit'] === true && { mayExit: true }) } as const;
   const held = await holdAll(nodes, (node) => hold(target, node, diskFault));
-  return steady(target, nodes, {}, held, (faulty, timeoutMs) =>
+  return lastingFault(target, nodes, {}, held, (faulty, timeoutMs) =>
     watchDisk(
       target,
       faulty,
@@ -202,7 +203,8 @@ async function evidenceOfNoData(held: readonly FaultyNode[]): Promise<Evidence |
   return { ...weigh(findings), reachedNoData: true };
 }
 
-function steady(
+/** The fault of disks that stay faulty until it is undone. `find` measures the effect at one of them. */
+function lastingFault(
   target: NemesisTarget,
   nodes: readonly NodeId[],
   requested: { readonly syncMs?: number },
@@ -273,7 +275,7 @@ async function fail(plan: FaultPlan, kind: FailingShape, target: NemesisTarget):
       : finding;
   };
   return {
-    ...steady(target, nodes, {}, held, find),
+    ...lastingFault(target, nodes, {}, held, find),
     async undo() {
       await releaseAll(held);
       await Promise.all(nodes.map((node) => restartIfDown(target, node)));

@@ -1,6 +1,6 @@
 /**
  * Interrupts a node in the middle of an activity, such as an election or a catch-up. A scenario says how to get there, and
- * the faults here are the columns of the table of pairs.
+ * each fault here is tried with each activity (src/core/pairs.ts).
  */
 
 import type { OpenSiteHold } from '../../src/cluster/sites.ts';
@@ -123,8 +123,9 @@ const drawFault = (context: ScenarioContext, activity: ActivityName): Interrupti
     context.random,
   );
 
-const linger = (context: ScenarioContext, failovers: readonly number[]) =>
-  keepCalling(context, context.random.pick(failovers) * context.wait.failoverMs());
+/** Keeps calling for one of these multiples of the time that a failover takes. */
+const linger = (context: ScenarioContext, multiples: readonly number[]) =>
+  keepCalling(context, context.random.pick(multiples) * context.wait.failoverMs());
 
 /** Enters the activity and starts the fault. Null if no node got there. */
 async function interruptOnce(

@@ -103,11 +103,12 @@ async function findSystem(argument: string): Promise<LoadedSystem<Definition>> {
 
 /**
  * A user lists the workloads that are to be tested. A bundled system lists all that it can serve, and so does a definition
- * that has inherited that list.
+ * that has inherited that list. So only a user's own list also asks for the workloads that run on request.
  */
 async function withRequestedWorkloads(system: Definition): Promise<Definition> {
   const listed = system.workloads.length > 1 ? listedWorkloads(system) : [];
-  if (new Set(listed.map(({ onRequest = false }) => onRequest)).size < 2) return system;
+  const onRequest = listed.filter((workload) => workload.onRequest === true);
+  if (onRequest.length === 0 || onRequest.length === listed.length) return system;
   const { servers, systems } = await import('../../../systems/index.ts');
   const isInherited = [...systems, ...servers].some((bundled) => bundled.workloads === system.workloads);
   return isInherited ? system : Object.assign(system, { requestsAllWorkloads: true } as const);
@@ -161,8 +162,9 @@ export async function systemModule(argument: string): Promise<string> {
 
 /** Refuses a bundled workload that relies on requests or timing which only protocols have. */
 function forServer(workload: Workload, system: ServerSystem): Workload {
-  if (workload.needs !== undefined || !workloads.includes(workload)) return workload;
-  const possible = workloads.filter(({ needs }) => needs !== undefined).map(({ name }) => name);
+  const suitsServers = ({ needs }: Workload): boolean => needs !== undefined;
+  if (suitsServers(workload) || !workloads.includes(workload)) return workload;
+  const possible = workloads.filter(suitsServers).map(({ name }) => name);
   throw new UsageError(
     `the workload ${workload.name} is for protocols, and ${system.name} runs servers: choose one of ${possible.join(', ')}`,
   );

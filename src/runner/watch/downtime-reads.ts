@@ -1,4 +1,4 @@
-/** Counts the reads that succeed at a node while it is down, which shows that another node serves them. */
+/** Counts the reads that succeed at a node while it is down, which shows that another node serves them. A comparison of replicas by such reads would prove nothing. */
 
 import type { NodeId } from '../../definitions/protocol.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -43,7 +43,8 @@ export function downtimeReadsWatch(run: RunSetup): DowntimeReads {
         pending.get(node)?.add(process);
         return;
       }
-      const [called] = [...pending].find(([, clients]) => clients.delete(process)) ?? [];
+      const [called, clients] = [...pending].find(([, waiting]) => waiting.has(process)) ?? [];
+      clients?.delete(process);
       // With the method `host`, the completion names the node that has really responded.
       if (called !== node) return;
       if (type === 'ok') served.set(node, (served.get(node) ?? 0) + 1);

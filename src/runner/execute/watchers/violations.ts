@@ -14,8 +14,9 @@ export function violationWatch(run: Run): Watcher | null {
   const { live } = run.watchers;
   if (live === null) return null;
   const isHistoryInvalid = (): boolean => live.look(time.nowMs() / 1000);
-  // The full checkers give the verdict. If they disagreed, a run that was cut short would pass.
-  if (!rules.checksIncrementally) return delayedAbort(run, isHistoryInvalid, () => hasFatalHistory(run, history));
+  // The full checkers give the verdict, so they confirm what the incremental ones suspect. Otherwise a run that was cut short could pass.
+  const isConfirmed = (): boolean => hasFatalHistory(run, history);
+  if (!rules.checksIncrementally) return delayedAbort(run, isHistoryInvalid, isConfirmed);
   return {
     poll() {
       const hasOtherViolation = recordViolations(run).some((check) => !ofNodeEvents.includes(check));
@@ -25,7 +26,7 @@ export function violationWatch(run: Run): Watcher | null {
   };
 }
 
-/** Has the new violations of a test stored. Returns the checks that have failed so far, apart from the checkers of its history. */
+/** Stores the new violations of a test. Returns the checks that have failed so far, apart from the checkers of its history. */
 export function recordViolations(run: Run): readonly string[] {
   const { rules, watchers, time } = run;
   if (watchers.live === null || !rules.checksIncrementally) return [];
