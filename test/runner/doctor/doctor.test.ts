@@ -110,7 +110,7 @@ it('doctor passes the template for a server whose standbys refuse, and each cont
 it('doctor advises to wait for followers that cannot take over yet, and shows their logs', async () => {
   const edits = { ...withFlag('--learns=20'), 'recoversWithinS: 10': 'recoversWithinS: 4' };
   const { stdout, code } = await clew(
-    ['doctor', definition, '--cluster', 'sim'],
+    ['doctor', definition, '--cluster', 'sim', '--only', 'failover'],
     {},
     undefined,
     await project(parent, edits),
@@ -123,7 +123,10 @@ it('doctor advises to wait for followers that cannot take over yet, and shows th
 
   const waits =
     "ready: async (node) => { if ((await request(node, '/status')).isLearner) throw new Error('learns'); },";
-  const { names } = await doctor(await project(parent, { ...edits, [ready]: waits }));
+  const { names } = await doctor(await project(parent, { ...edits, [ready]: waits }), 'sim', definition, [
+    '--only',
+    'failover',
+  ]);
   expect(names('passed')).toContain('failover');
 });
 
