@@ -1,7 +1,7 @@
 /**
  * Checks a definition step by step, on several clusters in turn. The first has no faults, and gives the history for the
- * controls. All nodes of the second crash at once. The third stands for the first with wiped disks, which works on every
- * platform, and then loses a node of each role. A definition with a second version gets one more, which is upgraded.
+ * controls. The second stands for the first with wiped disks, which works on every platform, and then all its nodes crash
+ * at once. The third loses a node of each role. A definition with a second version gets one more, which is upgraded.
  */
 
 import { withoutCheck } from '../plan/rules.ts';
@@ -65,6 +65,12 @@ interface Examination extends PlannedRun {
   /** Returns false if one of the steps has failed. */
   readonly report: (...steps: readonly Step[]) => boolean;
 }
+
+type OnCluster = <Result>(
+  name: StepName,
+  work: (session: Session) => Promise<Result>,
+  faults?: readonly FaultKind[],
+) => Promise<Result | null>;
 
 const controls = ['dropped-write', 'stale-read', 'wiped-disks'] as const;
 
@@ -133,27 +139,35 @@ export async function examine(options: TestOptions, hooks: DoctorHooks, wants = 
 
 async function withClients(examination: Examination): Promise<void> {
   const { underTest, system, report, wants } = examination;
-  const needsBaseline = wants('start', 'stale-read') || wants('wiped-disks');
-  const baseline = needsBaseline
+  const baseline = wants('start', 'wiped-disks')
     ? await onCluster(examination, 'start', (session) => withoutFaults(examination, session))
     : undefined;
   if (baseline === null) return;
   if (baseline !== undefined) report(droppedWrite(baseline), staleRead(baseline));
   if (underTest.pods !== undefined) {
-    const withFault = ['errors', 'durability', 'wiped-disks', 'kill'] as const;
+    const withFault = ['errors', 'wiped-disks', 'durability', 'kill'] as const;
     report(...withFault.map((name) => skipped(name, 'doctor injects no fault into pods')));
     return;
   }
-  const lostAt = wants('durability') ? await withOutages(examination) : 'none';
+  // The control comes first on the next cluster: any other step would overwrite data that has outlived the first.
+  let unwiped = wants('wiped-disks') ? baseline : undefined;
+  const onNext: OnCluster = (name, work, faults) => {
+    const earlier = unwiped;
+    unwiped = undefined;
+    if (earlier === undefined) return onCluster(examination, name, work, faults);
+    const both = async (session: Session) => (report(await wipedDisks(earlier, session)) ? work(session) : null);
+    return onCluster(examination, 'wiped-disks', both, faults);
+  };
+  const readsAgain = whyNoDurability(system, examination) === null;
+  const sharesCluster = wants('durability') && (!readsAgain || canReadAgain(underTest.workload));
+  if (unwiped !== undefined && !sharesCluster && (await onNext('wiped-disks', () => Promise.resolve())) === null)
+    return;
+  const lostAt = wants('durability') ? await withOutages(examination, onNext) : 'none';
   if (lostAt === null) return;
-  if (wants('wiped-disks', 'start-order'))
-    await onCluster(examination, baseline === undefined ? 'start' : 'wiped-disks', async (session) => {
-      if (baseline !== undefined) report(await wipedDisks(baseline, session));
-      // A node without its data need not recover.
-      if (lostAt === 'kill')
-        report(skipped('kill', 'the data does not survive a kill; "--from kill" goes on all the same'));
-      else await withFaults(examination, session);
-    });
+  // A node without its data need not recover.
+  if (lostAt === 'kill')
+    report(skipped('kill', 'the data does not survive a kill; "--from kill" goes on all the same'));
+  else if (wants('kill', 'start-order')) await onNext('kill', (session) => withFaults(examination, session));
   if (canUpgrade(system) && wants('upgrade', 'rollback'))
     await onCluster(examination, 'upgrade', async (session) => {
       for await (const step of checkUpgrade(session)) if (!report(step) || !wants('rollback')) break;
@@ -182,8 +196,8 @@ async function withoutFaults({ report, underTest, wants }: Examination, session:
   return hasRightErrors && isValid && hasNoExits ? baseline : null;
 }
 
-/** Resolves to the crash that the data has not survived, and to null if a cluster did not start. */
-async function withOutages(examination: Examination): Promise<CrashKind | 'none' | null> {
+/** Resolves to the crash that the data has not survived, and to null after a failed step. */
+async function withOutages(examination: Examination, onNext: OnCluster): Promise<CrashKind | 'none' | null> {
   const { plan, underTest, system, report } = examination;
   const reason = whyNoDurability(system, examination);
   if (reason !== null) {
@@ -203,7 +217,7 @@ async function withOutages(examination: Examination): Promise<CrashKind | 'none'
       }
       return 'passed';
     };
-    const result = await onCluster(examination, 'durability', check, disksOf(some));
+    const result = await onNext('durability', check, disksOf(some));
     if (result !== 'passed') return result;
   }
   for (const kind of claimed)
@@ -266,7 +280,7 @@ function checkExits(
 /** Null if the cluster does not start, which fails the step `name`. */
 async function onCluster<Result>(
   { plan, underTest, system, hooks, report, wants }: Examination,
-  name: 'start' | 'durability' | 'wiped-disks' | 'upgrade',
+  name: StepName,
   work: (session: Session) => Promise<Result>,
   faults: readonly FaultKind[] = [],
 ): Promise<Result | null> {
