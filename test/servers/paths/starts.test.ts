@@ -43,7 +43,8 @@ describe('a server that is locked after each start', () => {
     const { verdict, reason, outcome } = await runDefinition(changed(changes), {
       ...withKills,
       faults: ['kill:all'],
-      faultIntervalS: 10,
+      // A single fault, since a second one may follow before any of these few calls.
+      faultIntervalS: 25,
     });
     expect([verdict, reason]).toEqual(['valid', '']);
     expect(outcome.checks).toContainEqual(expect.objectContaining({ name: 'availability', status: 'passed' }));
