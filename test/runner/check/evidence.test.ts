@@ -41,6 +41,7 @@ const rows: Readonly<Record<string, readonly string[]>> = {
   rate: [],
   'system-calls': [],
   limits: [],
+  loads: [],
   settings: [],
   'logged-exceptions': [],
   'command-errors': [],

@@ -15,9 +15,12 @@ const rest = { calls: 5, leastMs: 300 } as const;
 
 /** Whether the call has failed at a node that leaves such calls to others. */
 export function isRefusedByStandby({ watchers }: Run, { type, node = '', ...call }: Operation): boolean {
-  const { table } = watchers.service;
-  const row = (table.isUpdate(call) ? table.updatesByNode : table.nodes).get(node);
-  return type === 'fail' && table.updates.servedAtMs > (row?.attempts.at(-refusalsNeeded)?.atMs ?? Infinity);
+  const { table, standbys } = watchers.service;
+  const isUpdate = table.isUpdate(call);
+  // A node that has to serve keeps its calls, which show what it refuses.
+  if (type !== 'fail' || !standbys.mayBeStandby(node, isUpdate)) return false;
+  const row = (isUpdate ? table.updatesByNode : table.nodes).get(node);
+  return table.updates.servedAtMs > (row?.attempts.at(-refusalsNeeded)?.atMs ?? Infinity);
 }
 
 export class ThreadChoice {

@@ -63,6 +63,12 @@ export class StandbyWatch {
     return hasLed || (this.#table.operationAt(operation, node)?.served ?? 0) === 0;
   }
 
+  /** Whether the node may be meant to refuse updates, or even reads. */
+  mayBeStandby(node: NodeId, isUpdate: boolean): boolean {
+    const { everyNodeRecovers, everyNodeUpdates } = this.#system;
+    return everyNodeUpdates !== true && (isUpdate || everyNodeRecovers !== true) && !this.#hasNoStandbys(node);
+  }
+
   /** The nodes that have served this operation since `sinceMs`, if no other is expected to. Otherwise null. */
   nodesServing(operation: string, sinceMs: number): readonly NodeId[] | null {
     const nodesOf = (rows: readonly Row[]) =>
