@@ -275,7 +275,7 @@ describe('clew test --consistency', () => {
     expect(stdout).toMatch(
       /^violation: process \d+ read k\d+ = \S+ though it had already learned of k\d+ = \d+.* \(Write\w+\)$/m,
     );
-    expect(stdout).toMatch(/^ {2}process \d+ wrote k\d+ = \d+, and after that it /m);
+    expect(stdout).toMatch(/^ {2}process \d+ wrote k\d+ = \d+(, and after that it |; process \d+ read it; )/m);
     expect(stdout).toMatch(/^It could have read: \d+/m);
     const file = /lines +numbered as in (\S+)/.exec(stdout)?.[1] ?? '';
     const lines = (await readFile(file, 'utf8')).split('\n');

@@ -86,7 +86,8 @@ describe('a workload of defineWorkload', () => {
       true,
       true,
     ]);
-    expect((await run('counted', 'lags')).outcome.verdicts['linearizable']?.valid).toBe(false);
+    // At this rate, many reads follow an add to their key within the lag.
+    expect((await run('counted', 'lags', { rate: 100 })).outcome.verdicts['linearizable']?.valid).toBe(false);
   });
 
   it('is shrunk to a run that passes on the correct server', async () => {
