@@ -113,6 +113,9 @@ export function* wrongHistories(history: History, alterable: Alterable): Generat
   // A checker may look at only a few of the calls, such as the final reads.
   for (const change of resultChanges)
     for (const same of withResults) yield* withOtherResults(history, alterable, same, same, change);
+  // An update may return its argument, as an echo does. The history then looks as if it had returned nothing.
+  for (const same of updates)
+    if (!same.some(hasOwnResult)) yield* withOtherResults(history, alterable, same, same.slice(-1), shifted);
   for (const wrong of repeatedChanges(history, alterable, withResults, updates)) yield { ...wrong, isRepeat: true };
 }
 
