@@ -7,6 +7,7 @@ import type { Completion } from '../../workloads/workload.ts';
 import { CompactHistory } from '../../history/compact-history.ts';
 import { ValueStore } from '../../history/value-store.ts';
 import { wider } from '../../history/list-reads.ts';
+import type { OperationRecord } from '../../store/plan.ts';
 import type { Statements } from '../check/finished-run.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 
@@ -16,7 +17,7 @@ export interface Recorder {
   /** The SQL of the completed operations, by the indices of their invocations. */
   readonly statements: Statements;
   /** By index, what the history does not show of an invocation, and a replay needs. */
-  readonly details: Map<number, Pick<Invocation, 'isNewSession' | 'retryMs'>>;
+  readonly details: Map<number, Pick<OperationRecord, 'isNewSession' | 'retryMs'>>;
   /** Records an invocation. `node` is the node that the client is bound to; the operation may name another. */
   invoke(invocation: Invocation, time: number, node?: string): Operation;
   /**

@@ -5,6 +5,7 @@
 
 import type { ClientControl, ClientDeath, Release } from '../../../../nemesis/fault.ts';
 import { messageOf, RunError } from '../../../core/errors.ts';
+import type { OperationRecord } from '../../../store/plan.ts';
 import { threadOf } from '../../../workloads/generator/context.ts';
 import type { Context, Invocation } from '../../../workloads/generator/generator.ts';
 import type { GeneratorLike } from '../../../workloads/generator/lift.ts';
@@ -25,7 +26,7 @@ export interface ClientOptions extends PoolOptions, ThreadsOptions {
   readonly onError?: (error: Error) => void;
 }
 
-export type SingleCall = What & Pick<Invocation, 'isNewSession' | 'retryMs'>;
+export type SingleCall = What & Pick<OperationRecord, 'isNewSession' | 'retryMs'>;
 
 /** A source that the clients are following. */
 interface Followed {
