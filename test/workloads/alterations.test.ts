@@ -36,3 +36,29 @@ it.each([0, 1, 2, 3, 4, 5, 6, 7])('a short history also has a copy in which only
   });
   expect(all.some((wrong) => wrong.history[2 * chosen + 1]?.value === null)).toBe(true);
 });
+
+const asWritten = {
+  includes: () => true,
+  resultOf: (value: Json) => value,
+  valueWith: (_: Json, result: Json) => result,
+};
+
+it('an update that returns its argument gets another result', () => {
+  const all = wrongHistories(history(...did(0, 'say', 5, 5)), {
+    ...asWritten,
+    isRead: () => false,
+    isRefusal: () => false,
+  });
+  expect(all.some(({ history: [call, end] }) => call?.value === 5 && end?.value !== 5)).toBe(true);
+});
+
+it("a service's refusal becomes the response of a call that was served", () => {
+  const given = history(...did(0, 'leave', 'ida', 'left'), ...did(0, 'leave', 'jon', 'refused'));
+  const all = wrongHistories(given, {
+    ...asWritten,
+    isRead: () => true,
+    isRefusal: ({ completion }) => completion.value === 'refused',
+  });
+  const wrong = all.find(({ change }) => change === 'each refused "leave" succeeds');
+  expect(wrong?.history.map(({ value }) => value)).toEqual(['ida', 'left', 'jon', 'left']);
+});

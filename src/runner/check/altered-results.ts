@@ -3,6 +3,7 @@
 import { neverChecked, type Check, type CheckResult } from '../../../checkers/checks.ts';
 import { checkWith, takesCompact, type Checker, type Valid } from '../../../checkers/verdict.ts';
 import { isBug } from '../../cluster/servers/answers.ts';
+import { isRefusal } from '../../definitions/operations/promises.ts';
 import { fieldsOf } from '../../core/json.ts';
 import type { History } from '../../history/operation.ts';
 import { isExpectedRefusal, isRead, isUsersWorkload } from '../../workloads/declared.ts';
@@ -45,9 +46,10 @@ function alterableIn({ system, workload }: FinishedRun['underTest']): Alterable 
 
 /** The invocations of a service's calls have Clew's own fields, so only the responses change. */
 const ofService: Alterable = {
-  includes: ({ completion }) => completion.type === 'ok' && 'answer' in fieldsOf(completion.value),
+  includes: ({ completion: { type, value } }) =>
+    type === 'fail' || (type === 'ok' && ('answer' in fieldsOf(value) || isRefusal(value))),
   isRead: () => true,
-  isRefusal: () => false,
+  isRefusal: ({ completion: { type, value } }) => type === 'fail' || isRefusal(value),
   resultOf: (value) => fieldsOf(value)['answer'] ?? null,
   valueWith: (value, answer) => ({ ...fieldsOf(value), answer }),
 };

@@ -99,7 +99,8 @@ const hasResult = (call: CompletedPair, { isRead }: Alterable): boolean =>
 /** Lazily, since a working checker objects to one of the first. Changes of single calls come first. */
 export function* wrongHistories(history: History, alterable: Alterable): Generator<WrongHistory, undefined> {
   const calls = callsIn(history, alterable);
-  const served = calls.filter(({ completion }) => completion.type === 'ok');
+  // A service's refusal is a response like any other.
+  const served = calls.filter((call) => call.completion.type === 'ok' && !alterable.isRefusal(call));
   const withResults = byOperation(served.filter((call) => hasResult(call, alterable)));
   const updates = byOperation(served.filter((call) => !alterable.isRead(call)));
   for (const change of resultChanges)
@@ -109,7 +110,7 @@ export function* wrongHistories(history: History, alterable: Alterable): Generat
   for (const same of withResults)
     for (const call of samplesOf(same)) yield* withOtherResults(history, alterable, same, [call], () => null);
   for (const same of updates) yield* withDroppedUpdates(history, same, samplesOf(same));
-  for (const same of updates) yield* withoutRefusals(history, same, calls.filter(alterable.isRefusal));
+  for (const same of byOperation(served)) yield* withoutRefusals(history, same, calls.filter(alterable.isRefusal));
   // A checker may look at only a few of the calls, such as the final reads.
   for (const change of resultChanges)
     for (const same of withResults) yield* withOtherResults(history, alterable, same, same, change);
