@@ -63,7 +63,9 @@ async function replay(run: Run, list: ListedSchedule): Promise<boolean> {
     endsWithRestart ? lastFaultMs + stepPauseMs : 0,
     ...list.healMs,
   );
-  await Promise.all([clients.run(operations), clients.sleep(endMs - time.nowMs())]);
+  // Even a timer of no length is an event of the simulator, and would change the hash of a stored run.
+  const restMs = endMs - time.nowMs();
+  await Promise.all([clients.run(operations), ...(restMs > 0 ? [clients.sleep(restMs)] : [])]);
   if (endsWithRestart) await untilRestarted(run, list);
   return settles;
 }
