@@ -100,6 +100,8 @@ export async function expectToWork(project: string, row: CommandLine, queue = ''
     : run());
   expect(exitCodes, all).toContain(timedOut ? 'a timeout' : String(exitCode));
   expect(all).toContain(text);
+  // A refused command writes nothing.
+  if (exitCode === 254) return;
   const unwritten = args.filter((word) => word.startsWith(`${fresh}/`) && !existsSync(join(project, word)));
   expect(unwritten).toEqual([]);
   if (!line.includes('--json')) return;

@@ -69,7 +69,7 @@ export async function expectToReplay(project: string, { path, flags, needs, exce
   expect(runs, all).toMatchObject([{ error: null }]);
   if (plan === undefined || plan.course.kind === 'drawn') {
     // Its seed may draw another run, which misses the bug. The systems of the runs that passed have none.
-    expect(results?.valid === true ? [true] : [true, false, exception], all).toContain(valid);
+    expect(results?.valid === true ? [exception ?? true] : [true, false, exception], all).toContain(valid);
     return;
   }
 
