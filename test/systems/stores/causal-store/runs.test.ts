@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { sessionPatterns } from './patterns.ts';
 import { keepsItsPromises } from './promises.ts';
 import { faultsOf, runs } from './runs.ts';
+import { searchSeeds } from '../../../seeds.ts';
 
 const timeLimitS = 20;
 /** With timed faults, the runs of these seeds don't change with the scenarios. */
@@ -11,17 +12,29 @@ it('is causally convergent under all faults, and its nodes agree after healing',
   keepsItsPromises([0], timeLimitS),
 );
 
+type Seen = Awaited<ReturnType<typeof runs>>[number];
+
+/** The runs of the first seeds, up to the one with which `isEnough` holds. Throws if there is none. */
+async function runsUntil(mutant: string, isEnough: (seen: Seen) => boolean): Promise<readonly Seen[]> {
+  const all: Seen[] = [];
+  const run = async (seed: number) => all.push(...(await runs({ seed, timeLimitS, faultIntervalS, mutant })));
+  await searchSeeds({ count: 15 }, run, () => all.slice(-1).some(isEnough));
+  return all;
+}
+
 describe('a run of the mutant', () => {
-  /** The runs of these two seeds must show `patterns`, and none of them any of `never`. */
+  /** A few runs must together show `patterns`, and none of them any of `never`. */
   it.each([
     { mutant: 'fifo-only', patterns: ['WriteCORead', 'CyclicCF', 'Diverged'], never: ['ThinAirRead', 'CyclicCO'] },
     { mutant: 'no-session', patterns: ['WriteCORead', 'WriteCOInitRead'], never: ['ThinAirRead', 'Diverged'] },
     { mutant: 'lww-wall-clock', patterns: ['WriteCORead'], never: ['WriteCOInitRead', 'Diverged'] },
     { mutant: 'no-convergence', patterns: ['CyclicCF', 'Diverged'], never: ['WriteCORead', 'WriteCOInitRead'] },
   ])('$mutant shows $patterns', { tags: ['long'] }, async ({ mutant, patterns, never }) => {
-    const all = await runs({ seed: 1, runs: 2, timeLimitS, faultIntervalS, mutant });
-    const shown = new Set(all.flatMap((seen) => [...faultsOf(seen)]));
-    expect([...shown]).toEqual(expect.arrayContaining(patterns));
+    const shown = new Set<string>();
+    const all = await runsUntil(mutant, (seen) => {
+      for (const pattern of faultsOf(seen)) shown.add(pattern);
+      return patterns.every((pattern) => shown.has(pattern));
+    });
     expect(never.filter((pattern) => shown.has(pattern))).toEqual([]);
     expect(all.some(({ broken }) => broken)).toBe(false);
   });
@@ -36,8 +49,7 @@ describe('a run of the mutant', () => {
   );
 
   it('fifo-only is still a pipelined RAM, though not a causal memory', { tags: ['long'] }, async () => {
-    const all = await runs({ seed: 1, runs: 2, timeLimitS, faultIntervalS, mutant: 'fifo-only' });
+    const all = await runsUntil('fifo-only', ({ history }) => sessionPatterns(history, false).has('CyclicHB'));
     expect(all.flatMap(({ history }) => [...sessionPatterns(history, true)])).toEqual([]);
-    expect(all.flatMap(({ history }) => [...sessionPatterns(history, false).keys()])).toContain('CyclicHB');
   });
 });

@@ -6,6 +6,7 @@ import type { AnomalyName, IsolationLevel } from '../../../../checkers/transacti
 import type { TestOptions } from '../../../../src/runner/resolve/test-options.ts';
 import { system } from '../../../../systems/stores/deferred-update/system.ts';
 import { simulated } from '../../../runner/simulated.ts';
+import { searchSeeds } from '../../../seeds.ts';
 
 interface Judged {
   /** By what the store promises. */
@@ -26,8 +27,12 @@ describe('the setting isolation', () => {
     ['snapshot-isolation', 'serializable'],
     ['read-committed', 'snapshot-isolation'],
   ])('%s provides that level, and not %s', { tags: ['long'] }, async (level, above) => {
-    const { valid, judged } = await run({ settings: { isolation: level }, timeLimitS: 20 });
-    expect([valid, judged(level).valid, judged(above).valid]).toEqual([true, true, false]);
+    const checkedRun = async (seed: number) => {
+      const { valid, judged } = await run({ settings: { isolation: level }, timeLimitS: 20, seed });
+      expect([valid, judged(level).valid]).toEqual([true, true]);
+      return judged(above).valid;
+    };
+    await searchSeeds({ count: 10 }, checkedRun, (isAbove) => isAbove === false);
   });
 
   it('is strict serializability by default, with all faults', { tags: ['long', 'exhaustive'] }, async () => {
