@@ -3,7 +3,7 @@
  * @module-tag long
  */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { runDefinition, writeDefinition } from './run-cell.ts';
 
@@ -18,16 +18,21 @@ const testOf = (bug: string, options: Parameters<typeof runDefinition>[1] = {}) 
     ...options,
   });
 
-it.each([
-  ['long-log', 'denseBurst'],
-  ['idle', 'idleThenReads'],
-])('the bug %s is found only with the row %s', async (bug, row) => {
-  expect((await testOf(bug, { failFast: true })).verdict).toBe('invalid');
-  expect((await testOf(bug, { avoid: [row] })).verdict).toBe('valid');
+describe.each([
+  ['long-log', 'denseBurst', []],
+  ['idle', 'idleThenReads', ['denseBurst']],
+])('the bug %s', (bug, row, needless) => {
+  it('is found', async () => {
+    expect((await testOf(bug, { failFast: true, avoid: needless })).verdict).toBe('invalid');
+  });
+
+  it(`is missed without the row ${row}`, { tags: ['exhaustive'] }, async () => {
+    expect((await testOf(bug, { avoid: [row] })).verdict).toBe('valid');
+  });
 });
 
 it('a read waits for a server that serves too early after its start', async () => {
-  const { verdict, outcome } = await testOf('early-reads', { failFast: true });
+  const { verdict, outcome } = await testOf('early-reads', { failFast: true, avoid: ['denseBurst'] });
   expect(verdict).toBe('invalid');
   expect(outcome.verdicts['loads']?.summary).toMatch(/that waited for a node/);
 });
