@@ -168,7 +168,8 @@ function rolledBack({ appends, writes, isErased }: KeyHistory, answers: readonly
 function lostByPrimary(key: KeyHistory, answers: readonly Update[]): readonly Update[] {
   const isFinal = ({ value }: Update): boolean => answers.some((answer) => idOf(answer.value) === idOf(value));
   const homes = key.writes.filter(isFinal).map(({ by }) => homeOf(by));
-  return rolledBack(key, answers).filter(({ by }) => homes.includes(homeOf(by)));
+  // A final value of another node may have replaced both.
+  return rolledBack(key, answers).filter(({ by }) => homes.length > 0 && homes.every((home) => home === homeOf(by)));
 }
 
 /** The call, once for each of its writes to a register. */

@@ -103,7 +103,10 @@ it('updates of a list: reads show only appends that happened, once each, and som
 
 it('updates of a register: reads show only requested values, and some node has one after an acknowledged write', () => {
   expectAgreement(400, (prng) => {
-    const writes = some(prng, (i) => write(prng.pick(nodes), 'x', i, drawType(prng)));
+    const types = some(prng, () => drawType(prng));
+    // A refusal between the writes of two nodes shows a failover, after which more is demanded (data/standbys.test.ts).
+    const writers = types.includes('fail') ? nodes.slice(0, 1) : nodes;
+    const writes = types.map((type, i) => write(prng.pick(writers), 'x', i, type));
     const finals = nodes.map((node) => read(node, 'x', prng.pick([null, prng.int(writes.length + 1)])));
     const states = [null, ...writes.map(({ input }) => input)];
     const isLost = writes.some(({ type }) => type === 'ok') && finals.every(({ output }) => output === null);
@@ -111,6 +114,13 @@ it('updates of a register: reads show only requested values, and some node has o
     const calls = [...writes, ...finals];
     return { input: calls, holds, valid: updates({ mayLose: false }).check(slowHistory(calls)).valid };
   });
+});
+
+it("after a failover, a primary's write is not lost if another node's value may have replaced it", () => {
+  const writes = [write('n2', 'x', 0), write('n2', 'x', 1, 'fail'), write('n1', 'x', 2), write('n2', 'x', 3)];
+  const validWith = (atFirst: number) =>
+    updates({ mayLose: false }).check(slowHistory([...writes, read('n1', 'x', atFirst), read('n2', 'x', 0)])).valid;
+  expect([validWith(2), validWith(0)]).toEqual([true, false]);
 });
 
 it('a stated limit: updates lets a register end with any requested value, also an older or a refused one', () => {
