@@ -91,12 +91,17 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
       schedule: faults,
       lasting,
       ...(setup.supports.runPrograms && { hasConflictingUpdates: true as const }),
-      ...loadsFor(setup.policy, { system, supports: setup.supports, cluster: 'sim' }),
+      ...drawLoads(setup),
       ...valueOffsetFor(system),
       ...(faultModules.length === 0 ? {} : { faultModules }),
     },
   };
   return { ...plan, rules: campaignRules(plan) };
+}
+
+function drawLoads({ policy, system, supports, draw }: Setup) {
+  const off = draw('burst').next() < probabilities.denseBurst ? policy.off : [...policy.off, 'denseBurst'];
+  return loadsFor({ off }, { system, supports, cluster: 'sim' });
 }
 
 function drawConcurrency({ options, supports, nodes, workload, draw }: Setup, { clients }: Choices): number {

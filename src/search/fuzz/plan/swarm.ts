@@ -18,6 +18,8 @@ export const swarm = {
     aimed: 0.35,
     /** A kind that must run alone displaces the others. */
     exclusive: 0.5,
+    /** A steady load may have a dense burst, which costs as much as several runs. */
+    denseBurst: 0.2,
     /** One repeating fault lasts throughout the run. */
     repeating: 0.25,
     /** Kills wait for a message that depends on unsynced writes. */
