@@ -3,6 +3,7 @@
 import { fieldsOf, listOf, type Json } from '../src/core/json.ts';
 import { omitUndefined } from '../src/core/omit-undefined.ts';
 import {
+  bypassDoubt,
   baseName,
   finalRestartShape,
   idleFate,
@@ -42,6 +43,9 @@ export interface FaultsVerdict extends Verdict {
 
 const advice =
   'A fault that never took effect tests nothing. If it only lacked time, run the test longer (--time-limit) or inject faults more often (--fault-interval). If servers were still starting or recovering after an earlier fault, ask for a --fault-interval well above that time, or raise "recoversWithinS". The command "doctor" shows which faults this machine cannot do.';
+
+const directLinks =
+  "Let the servers talk to each other at their nodes' own addresses, or add partition and packet to the definition's excludedFaults.";
 
 const moreNodes =
   'Give nodes the time to come back before the next fault: a longer --fault-interval, and a longer --time-limit. More --nodes help if some nodes stay down permanently.';
@@ -84,7 +88,10 @@ export function faults(
           }
           // A fault that failed or had no effect is already reported.
           const explained = ofKind.some(({ effect, error }) => effect !== 'unknown' || error !== null);
-          return explained ? [] : [`${kind} was requested but its effect was never observed`];
+          const bypass = ofKind.find(({ detail }) => detail.includes(bypassDoubt));
+          return explained
+            ? []
+            : [`${kind} was requested but its effect was never observed${bypass ? `: ${bypass.detail}` : ''}`];
         }),
       ];
       const distinct = recorded.filter((fault) => !repeatsKill(fault, recorded));
@@ -95,7 +102,8 @@ export function faults(
       }
       const [problem] = problems;
       if (problem === undefined) return { ...passOn(all.length, 'fault'), ...evidence };
-      return { valid: 'unknown', reason: `${problem}${andMore(problems.length)}`, advice, ...evidence };
+      const remedy = problem.includes(bypassDoubt) ? directLinks : advice;
+      return { valid: 'unknown', reason: `${problem}${andMore(problems.length)}`, advice: remedy, ...evidence };
     }),
     summary({ faults: all }) {
       const early = endsEarly ? 'The run ended early. ' : '';

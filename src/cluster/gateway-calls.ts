@@ -5,7 +5,8 @@
 
 import type { NodeId } from '../definitions/protocol.ts';
 import type { NetworkFaults } from './faults.ts';
-import { bypassDoubt, recentElements, remembersMs } from './traffic.ts';
+import { bypassDoubt } from '../history/nemesis-record.ts';
+import { recentElements, remembersMs } from './traffic.ts';
 
 interface GatewayOptions {
   /** Of the bridge's table, which has to exist. */

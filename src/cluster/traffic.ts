@@ -4,6 +4,7 @@
  */
 
 import type { NodeId } from '../definitions/protocol.ts';
+import { bypassDoubt } from '../history/nemesis-record.ts';
 import type { Edge } from './faults.ts';
 import type { LocalPorts } from './open-ports.ts';
 
@@ -12,8 +13,6 @@ export const pingPort = 47_100;
 
 /** A flow is forgotten after this long without a packet. */
 export const remembersMs = 30_000;
-
-export const bypassDoubt = 'traffic may have gone around the fault';
 
 const families = [
   { match: 'ip', type: 'ipv4_addr' },

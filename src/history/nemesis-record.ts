@@ -78,6 +78,9 @@ export const baseName = (kind: string): string => kind.split(':')[0] ?? kind;
 /** The shape of the crashes that follow the final checks. They meet no load, so they don't stand in for a requested fault. */
 export const finalRestartShape = 'final-restart';
 
+/** Part of the `detail` of a fault whose effect is unknown because of a proxy, or another way around it. */
+export const bypassDoubt = 'traffic may have gone around the fault';
+
 /** Without `instanceof`, since browsers load this module, and the compact history needs Node.js. */
 export const nemesisOf = (history: AnyHistory): readonly Operation[] =>
   'nemesis' in history ? history.nemesis : history.filter(({ process }) => process === 'nemesis');

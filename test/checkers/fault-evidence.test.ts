@@ -31,6 +31,15 @@ const heal = (ended: Json, error?: string): Line[] => [
 const verdictOf = (asked: readonly string[], ...lines: readonly Line[][]) =>
   faults(asked).check(history(...lines.flat()));
 
+test('a fault that traffic has gone around names that as the cause, and its remedy', () => {
+  const detail = 'traffic may have gone around the fault: n3 talked to 10.0.0.9:7100';
+  expect(verdictOf(['partition'], start(1, 'partition'), stop(1, 'partition', 'unknown', detail))).toMatchObject({
+    valid: 'unknown',
+    reason: `partition was requested but its effect was never observed: ${detail}`,
+    advice: expect.stringMatching(/^Let the servers talk to each other at/) as unknown,
+  });
+});
+
 describe('the fault evidence is valid', () => {
   test('when every kind had a measured effect, and each fault is listed', () => {
     const verdict = verdictOf(

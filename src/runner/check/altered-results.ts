@@ -27,7 +27,8 @@ const trialMark = ' (altered results';
 const trialName = (checker: string, { system, workload }: FinishedRun['underTest']): string =>
   `${checker}${trialMark}${system.workloads.length > 1 ? `, ${workload.name}` : ''})`;
 
-export const isTrial = ({ kind, name }: Check): boolean => kind === 'checker' && name.includes(trialMark);
+export const isTrial = ({ kind, name }: Pick<Check, 'kind' | 'name'>): boolean =>
+  kind === 'checker' && name.includes(trialMark);
 
 /** Whether these checks say that each of the user's checkers has objected to a wrong history. */
 export const haveAllObjected = (checks: readonly Check[]): boolean =>

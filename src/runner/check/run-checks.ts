@@ -27,7 +27,7 @@ import { rowChecks } from './fault-table.ts';
 import type { Verdicts } from './results.ts';
 import { phaseChecks } from './version-phases.ts';
 import { useChecks } from './use/list.ts';
-import { withAlteredResults } from './altered-results.ts';
+import { isTrial, withAlteredResults } from './altered-results.ts';
 import { crashLimitOf } from '../../definitions/operator.ts';
 import { roleGroups } from '../../definitions/groups.ts';
 import { definitionsOf } from '../../definitions/roles.ts';
@@ -147,9 +147,12 @@ export function missingChecksVerdict(checks: readonly Check[]): Verdict | null {
   if (first === undefined) return null;
   const ofClaims =
     first.name === 'majority-progress' ? ' If a failover takes longer than "recoversWithinS", raise that.' : '';
+  const remedy = isTrial(first)
+    ? 'The checker, model or statement may be wrong, so that it can never fail: try it on a server with a bug.'
+    : 'Give it what it lacks, or more chances with --time-limit or --runs.';
   return {
     valid: 'unknown',
     reason: `the ${first.kind} "${first.name}" was not checked: ${first.reason}${andMore(missing.length)}`,
-    advice: `A check without evidence is no pass. Give it what it lacks, or more chances with --time-limit or --runs.${ofClaims} To do without it, test with ${waiverOf(missing)}.`,
+    advice: `A check without evidence is no pass. ${remedy}${ofClaims} To do without it, test with ${waiverOf(missing)}.`,
   };
 }
