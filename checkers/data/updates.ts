@@ -133,15 +133,19 @@ function missingFrom(key: KeyHistory, answers: readonly Update[]): readonly Upda
  * come from a leader whose updates were then rolled back.
  */
 export function lostAppends(history: AnyHistory): readonly Writes[] {
-  const healedAt = nemesisRecord(history).healings[0]?.invocation.index ?? Infinity;
+  const [healing] = nemesisRecord(history).healings;
+  // A former primary may still serve while the healing goes on, so its reads then count only if there is no later one.
+  const finalFrom = [healing?.completion?.index ?? Infinity, healing?.invocation.index ?? Infinity];
   const lists = [...byKey(callsOf(history), true).values()].filter(({ appends }) => appends.length > 0);
   return lists.map((key) => {
     const over = key.appends
       .filter(({ by }) => !hasFailed(by))
       .reduce((last, { by }) => Math.max(last, (by.completion ?? by.invocation).index), -1);
     const late = key.reads.filter((read) => beganAt(read) > over);
-    const healed = late.filter((read) => beganAt(read) > healedAt);
-    const lastByNode = new Map((healed.length > 0 ? healed : late).map((read) => [homeOf(read.by), read]));
+    const healed = finalFrom
+      .map((index) => late.filter((read) => beganAt(read) > index))
+      .find(({ length }) => length > 0);
+    const lastByNode = new Map((healed ?? late).map((read) => [homeOf(read.by), read]));
     const missing = missingFrom(key, [...lastByNode.values()]).map(pairOf);
     return { acknowledged: key.appends.map(pairOf).filter(isOk), missing, reads: late.map(pairOf) };
   });

@@ -1,6 +1,7 @@
 /** Failovers of a system with one primary, whose standbys refuse all calls. */
 
 import { describe, expect, it } from 'vitest';
+import { append } from '../../../checkers/append.ts';
 import { runChecker } from '../../../checkers/verdict.ts';
 import { leadOf } from '../../../reports/run/lead.ts';
 import { checkersOfLess } from '../../../src/runner/resolve/requirements.ts';
@@ -136,4 +137,20 @@ describe.each(['register', 'txn-rw-register'] as const)('the workload %s', (name
   it('lets a weak model reorder the writes of nodes that take updates side by side', () => {
     expect(outcomeOf(name, 'weak', historyOf(name, 'n2 n1 n2 n1 n2', [1])).valid).toEqual([true]);
   });
+});
+
+it('a read at a former primary during the healing hides no loss', () => {
+  const call = (node: string, f: string, input: Json, output: Json) => [
+    { process: 0, node, f, key: 'k', type: 'invoke', value: input },
+    { process: 0, node, f, key: 'k', type: 'ok', value: output },
+  ];
+  const heal = (type: string) => ({ process: 'nemesis', f: 'heal', type, value: null });
+  const history = [
+    ...call('n3', 'append', 1, 1),
+    heal('invoke'),
+    ...call('n3', 'read', null, [1]),
+    heal('info'),
+    ...call('n1', 'read', null, []),
+  ].map((line, index) => ({ ...line, index, time: index * 1e9 }) as Operation);
+  expect(append().check(history)).toMatchObject({ valid: false, loss: { lost: 1, nodes: ['n3'] } });
 });
