@@ -112,13 +112,9 @@ export interface Load {
   readonly readAfter?: (restart: Release) => Promise<void>;
   /**
    * All clients call without a pause, and go on while `fault` starts. Resolves to undefined if the run has had its share of
-   * such calls. Like the next two, it is absent unless the run has that row of the table of loads.
+   * such calls. It is absent unless the run has that row of the table of loads.
    */
   readonly densely?: <Result>(fault: () => Promise<Result>) => Promise<Result | undefined>;
-  /** Reads keys while they are updated. */
-  readonly overlap?: () => Promise<void>;
-  /** Counts a pause without calls. */
-  readonly onIdle?: () => void;
   /** Later updates go to another key. They would hide the loss of an earlier one by overwriting it. */
   nextKey(): void;
 }

@@ -60,8 +60,6 @@ const capabilities = {
   directedLoad: ({ load }) => load.kind === 'directed',
   maintenance: ({ load }) => load.prepareMaintenance !== undefined,
   denseLoad: ({ load, hasClients }) => hasClients && load.densely !== undefined,
-  overlaps: ({ load, hasClients }) => hasClients && load.overlap !== undefined,
-  idleLoad: ({ load, hasClients }) => hasClients && load.onIdle !== undefined,
   sites: hasSites,
   // Sites show an election even if no node reports its role.
   elections: (context) => context.view.hasLeaders || hasSites(context),
@@ -135,8 +133,6 @@ export const scenarios = {
   storm: { run: storm, needs: ['remove'], minNodes: 2 },
   powerOutage: { run: powerOutage, needs: ['power'], minNodes: 1 },
   denseBurst: { run: loads.denseBurst, needs: ['denseLoad'], minNodes: 1, decay: 0.1 },
-  overlappingCalls: { run: loads.overlappingCalls, needs: ['overlaps'], minNodes: 1 },
-  idleThenReads: { run: loads.idleThenReads, needs: ['idleLoad'], minNodes: 1 },
   farBehind: { run: catchUp.farBehind, needs: ['partition'], minNodes: 3 },
   interruptedCatchUp: { run: catchUp.interruptedCatchUp, needs: ['partition'], minNodes: 3, interrupts: 'catchUp' },
   interruptedRecovery: { run: catchUp.interruptedRecovery, needs: ['crash'], minNodes: 2, interrupts: 'recovery' },
@@ -235,8 +231,6 @@ export const essentials: readonly (readonly [
   // A simulated power cut may spare what was not synced.
   ['powerOutage', ({ groups, faults }) => groups.length === 1 && faults.capabilities.real !== true],
   ['crashOfAllRoles', ({ view, groups, faults }) => view === groups[0].view && faults.capabilities.real !== true],
-  ['overlappingCalls', () => true],
-  ['idleThenReads', () => true],
   ['declaredSkew', ({ view, groups }, mayOverrun) => mayOverrun && view === groups[0].view],
   // A random change of the members seldom removes the leader, which has code of its own.
   ['leaderLeaves', ({ view }, mayOverrun) => mayOverrun && view.hasLeaders],

@@ -6,7 +6,7 @@ const [bug] = process.argv.slice(2);
 const lines = fs.existsSync('log') ? fs.readFileSync('log', 'utf8').split('\n') : [];
 const records = lines.filter((line) => /^\[[^\0]*]$/.test(line)).map((line) => JSON.parse(line));
 const values = new Map(bug === 'long-log' ? records.slice(0, 600) : records);
-const times = { start: performance.now(), call: performance.now() };
+const startMs = performance.now();
 
 function put(key, value) {
   fs.appendFileSync('log', `\n${JSON.stringify([key, value])}\n`, { flush: true });
@@ -14,7 +14,7 @@ function put(key, value) {
   return true;
 }
 
-const isRecovering = () => bug === 'early-reads' && performance.now() < times.start + 3;
+const isRecovering = () => bug === 'early-reads' && performance.now() < startMs + 3;
 
 const operations = {
   read: (key) => (isRecovering() ? null : (values.get(key) ?? null)),
@@ -24,8 +24,6 @@ const operations = {
 
 http
   .createServer((request, response) => {
-    if (bug === 'idle' && performance.now() > times.call + 5000) values.clear();
-    times.call = performance.now();
     const [f, ...args] = JSON.parse(decodeURIComponent(request.url.slice(1)));
     const respond = () => response.end(JSON.stringify(operations[f](...args)));
     if (bug === 'slow') setTimeout(respond, 200);

@@ -3,7 +3,7 @@
  * @module-tag long
  */
 
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { runDefinition, writeDefinition } from './run-cell.ts';
 
@@ -18,17 +18,12 @@ const testOf = (bug: string, options: Parameters<typeof runDefinition>[1] = {}) 
     ...options,
   });
 
-describe.each([
-  ['long-log', 'denseBurst', []],
-  ['idle', 'idleThenReads', ['denseBurst']],
-])('the bug %s', (bug, row, needless) => {
-  it('is found', async () => {
-    expect((await testOf(bug, { failFast: true, avoid: needless })).verdict).toBe('invalid');
-  });
+it('a burst shows a bug that needs a long log', async () => {
+  expect((await testOf('long-log', { failFast: true })).verdict).toBe('invalid');
+});
 
-  it(`is missed without the row ${row}`, { tags: ['exhaustive'] }, async () => {
-    expect((await testOf(bug, { avoid: [row] })).verdict).toBe('valid');
-  });
+it('that bug is missed without the burst', { tags: ['exhaustive'] }, async () => {
+  expect((await testOf('long-log', { avoid: ['denseBurst'] })).verdict).toBe('valid');
 });
 
 it('a read waits for a server that serves too early after its start', async () => {
@@ -40,9 +35,7 @@ it('a read waits for a server that serves too early after its start', async () =
 it('a correct server is valid, and the verdict names the rows', async () => {
   const { verdict, outcome } = await testOf('none');
   expect(verdict).toBe('valid');
-  expect(outcome.verdicts['loads']?.summary).toMatch(
-    /updates in a burst, .* that waited for a node, .* during an update of their key and 1 pause without calls/,
-  );
+  expect(outcome.verdicts['loads']?.summary).toMatch(/updates in a burst and .* that waited for a node/);
 });
 
 it('a slow server is valid, too', async () => {

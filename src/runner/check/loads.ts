@@ -8,9 +8,6 @@ import type { FinishedRun } from './finished-run.ts';
 const descriptions: Readonly<Record<LoadRow, (calls: number) => string>> = {
   denseBurst: (calls) => `${count(calls, 'update')} in a burst`,
   firstReads: (calls) => `${count(calls, 'read')} that waited for a node`,
-  cutOffReads: (calls) => `${count(calls, 'read')} at a node that was cut off`,
-  overlappingCalls: (calls) => `${count(calls, 'read')} during an update of their key`,
-  idleThenReads: (calls) => `${count(calls, 'pause')} without calls`,
 };
 
 /** Null if the run had only its steady rate. */

@@ -195,9 +195,9 @@ it('a reactive test has Byzantine nodes of mixed kinds, and leaves its other fau
 });
 
 it.each<[string, Test, number, number]>([
-  ['servers', {}, 5, 12],
-  ['one server', { nodes: 1 }, 5, 8],
-  ['servers with --concurrency', { concurrency: 6 }, 5, 6],
+  ['servers', {}, 2, 12],
+  ['one server', { nodes: 1 }, 2, 8],
+  ['servers with --concurrency', { concurrency: 6 }, 2, 6],
   ['servers with --rate', { rate: 100 }, 0, 6],
   ['servers that declare their availability', { fields: { availability: 0.9 } }, 0, 6],
   ['a protocol', { system: 'raft', nodes: 3 }, 0, 6],

@@ -6,15 +6,7 @@ import { drawnPart } from '../../../store/plan.ts';
 import type { What } from '../../../workloads/mix.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import type { Run } from '../run.ts';
-import {
-  isForeground,
-  isForegroundUpdate,
-  readOf,
-  serversOf,
-  startAt,
-  type ClientLoad,
-  type CallRequest,
-} from './requests.ts';
+import { isForeground, readOf, serversOf, startAt, type ClientLoad, type CallRequest } from './requests.ts';
 import { isRefusedByStandby, type ThreadChoice } from './thread-choice.ts';
 import type { Call } from './threads.ts';
 import { waitsForMs } from './waiting-read.ts';
@@ -26,7 +18,6 @@ import { waitsForMs } from './waiting-read.ts';
 const bursts = { updatesPerS: 50, updatesMax: 2000, timeShare: 0.1, callsPerUpdate: 2, afterFailureMs: 5 } as const;
 /** A node that starts gets at most this many waiting reads in a row, which try ever less often. */
 const waitingReads = { count: 15, retryMsMax: 16 } as const;
-const overlaps = { updates: 30, readsPerNode: 4, withinMs: 1000 } as const;
 /** The time for a read to reach a node before its fault ends. */
 const arrivalMs = 5;
 
@@ -88,64 +79,33 @@ export class LoadRows {
     await clients.until(() => view.updates - before >= wanted || state.callsLeft <= 0, this.#budget.ms);
     this.#budget.updates -= wanted;
     this.#budget.ms -= time.nowMs() - fromMs;
-    this.count('denseBurst', view.updates - before);
+    this.#count('denseBurst', view.updates - before);
     return fault().finally(() => (state.callsLeft = -1));
   }
 
-  /** Reads a key at each node, again and again, while an update of it is in flight. */
-  async overlap(): Promise<void> {
-    const run = this.#run;
-    const { table } = run.watchers.service;
-    const endMs = run.time.nowMs() + overlaps.withinMs;
-    const isLate = (): boolean => run.time.nowMs() >= endMs;
-    const rounds = async (): Promise<void> => {
-      for (let round = 0; round < overlaps.updates; round++) {
-        const request = {
-          node: table.updates.last?.call.node ?? '',
-          call: (drawn: What) => isForegroundUpdate(run, drawn),
-        };
-        const update = await startAt(run, this.#load, request, isLate);
-        const read = update && readOf(run, keysOf(update.invocation).at(-1) ?? '');
-        if (update === null || read === null) return;
-        const hasEnded = (): boolean => update.completion !== null || isLate();
-        const keepReading = async (node: NodeId): Promise<void> => {
-          for (let reads = 0; reads < overlaps.readsPerNode; reads++) {
-            if ((await this.#call({ node, call: read }, hasEnded))?.completion?.type !== 'ok') return;
-            this.count('overlappingCalls');
-          }
-        };
-        for (const node of serversOf(run)) keepReading(node).catch(run.abort.fail);
-        await run.clients.until(hasEnded, overlaps.withinMs);
-      }
-    };
-    await run.clients.paused(rounds);
-  }
-
-  /** Call it when a fault has begun, and its result just before that ends. It reads at the nodes which are out what they have missed. */
+  /** Call it when a fault has begun, and its result just before that ends. A paused node gets a read of what it has missed. */
   watchFault(kind: string): () => Promise<void> {
-    const { plan, clients, faults, watchers } = this.#run;
-    const row = kind === 'pause' ? 'firstReads' : 'cutOffReads';
-    if (!this.has(row) || !['pause', 'partition'].includes(kind)) return () => Promise.resolve();
-    const out = watchers.replication.view.unavailable().filter((node) => serversOf(this.#run).includes(node));
+    const { plan, clients, faults } = this.#run;
+    if (kind !== 'pause' || !this.has('firstReads')) return () => Promise.resolve();
+    const paused = serversOf(this.#run).filter((node) => faults.target.state(node).status === 'paused');
     // Any call would block at a paused node, and leave no client for the read.
-    const paused = out.filter((node) => faults.target.state(node).status === 'paused');
     const idle = paused.flatMap((node) => clients.idleAt(plan.nodes.indexOf(node)).slice(-1));
     const releases = idle.map((thread) => this.#threads.reserve(thread));
     return async () => {
-      const started = out.filter((node) => this.readLatestAt(node, row));
+      const started = paused.filter((node) => this.#readLatestAt(node));
       for (const release of releases) release();
       if (started.length > 0) await clients.sleep(arrivalMs);
     };
   }
 
   /** Starts a read of the key of the latest update, unless all clients of the node are busy. Returns whether it has. */
-  readLatestAt(node: NodeId, row: LoadRow): boolean {
+  #readLatestAt(node: NodeId): boolean {
     const { plan, clients } = this.#run;
-    const thread = plan.nodes.includes(node) ? clients.idleAt(plan.nodes.indexOf(node)).at(-1) : undefined;
-    const read = this.has(row) && !clients.isQuiet() ? this.#latestRead() : null;
+    const thread = clients.idleAt(plan.nodes.indexOf(node)).at(-1);
+    const read = clients.isQuiet() ? null : this.#latestRead();
     if (thread === undefined || read === null) return false;
     clients.start(thread, read, this.#load);
-    this.count(row);
+    this.#count('firstReads');
     return true;
   }
 
@@ -160,7 +120,7 @@ export class LoadRows {
       const call = read && (await this.#call({ node, call: { ...read, retryMs } }, isTooLate));
       if (!call?.completion) return;
       const { type, time } = call.completion;
-      if (type === 'ok') this.count('firstReads');
+      if (type === 'ok') this.#count('firstReads');
       // A read that fails sooner was refused at an open port.
       if (type === 'ok' || time - call.invocation.time < 1e6 * waitsForMs) return;
     }
@@ -179,8 +139,7 @@ export class LoadRows {
     return call;
   }
 
-  /** For the verdict. */
-  count(row: LoadRow, calls = 1): void {
+  #count(row: LoadRow, calls = 1): void {
     const { rows } = this.#run.load;
     if (calls > 0) rows.set(row, (rows.get(row) ?? 0) + calls);
   }

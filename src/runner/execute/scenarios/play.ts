@@ -55,10 +55,7 @@ export function playUnderSteadyLoad(
     pause,
     loadOf: (wait) => ({
       ...steadyLoad(wait, (meanwhile) => readBack.readLatest(meanwhile)),
-      start: (mix, node) => mix === 'read' && node !== undefined && rows.readLatestAt(node, 'cutOffReads'),
       ...(rows.has('denseBurst') && { densely: (fault) => rows.densely(fault) }),
-      ...(rows.has('overlappingCalls') && { overlap: () => rows.overlap() }),
-      ...(rows.has('idleThenReads') && { onIdle: () => rows.count('idleThenReads') }),
     }),
     planned: new PlannedFaults(run, rows),
     primitives: primitiveFaults(run, pause),
