@@ -114,7 +114,11 @@ export class OperationsWatch {
     const beganMs = nowMs();
     let decidedByMs = Infinity;
     const failing = (): readonly Row[] => suspects.flatMap(({ row, served }) => (row.served === served ? row : []));
-    const open = (): readonly Row[] => failing().filter((row) => !this.#isTolerated(row));
+    // Two nodes that have served since the healing may have been primaries in turn. As for an outage, the recent calls decide.
+    const isStandby = (row: Row): boolean =>
+      row.scope.node !== undefined &&
+      this.#standbys.obligationOf(row, Math.max(faultFree.sinceMs, nowMs() - faultFree.limitMs / 2)) === false;
+    const open = (): readonly Row[] => failing().filter((row) => !this.#isTolerated(row) && !isStandby(row));
     const isDecided = (): boolean => {
       const stopped = failing().find((row) => this.#isTolerated(row) && row.scope.node === undefined);
       const [first] = open();

@@ -194,3 +194,14 @@ it('an outage of a majority stands only for the same outage of an operation', as
     'operations-served',
   ]);
 });
+
+it('a standby is not waited for to the end if the primary has moved just after the healing', async () => {
+  // The healing is at 6 s, so two nodes have served since then, but never at the same time.
+  const primaryAt = (ns: number): string => (ns < 1e9 ? 'n3' : ns < 6.5e9 ? 'n1' : 'n2');
+  const plan = { course: { ...course, timeLimitS: 8 } };
+  const outcome = await run(register, plan, ({ time }, node) => node !== primaryAt(time), 'broken', {
+    recoversWithinS: 30,
+  });
+  expect(outcome.history.at(-1)?.time).toBeLessThan(45e9);
+  expect([outcome.failures, notPassed(outcome)]).toEqual([[], []]);
+});
