@@ -258,16 +258,21 @@ function stopOutside(pid: number, start: number, end: number, tries: number): bo
 
 let known: true | string | null = null;
 
-/** True if the clocks of processes can be skewed here, else the reason why not. Probed once. */
+/**
+ * True if the clocks of processes can be skewed here, else the reason why not. A probe can fail by chance, which would cost
+ * a test its clock faults. So a failure is confirmed, and only a success is remembered.
+ */
 export function clockSupport(): true | string {
-  return (known ??= tryOut());
+  if (known !== true) known = tryOut() === true || tryOut();
+  return known;
 }
 
 let knownInNamespace: true | string | null = null;
 
 /** The same for the processes of Clew's own user namespace, which Yama lets any process of this user trace. */
 export function clockSupportInNamespace(): true | string {
-  if (clockSupport() === true || process.getuid?.() === 0) return clockSupport();
+  const support = clockSupport();
+  if (support === true || process.getuid?.() === 0) return support;
   return (knownInNamespace ??= tryOut(['unshare', '-Ur']));
 }
 
