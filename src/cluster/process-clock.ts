@@ -256,27 +256,27 @@ function stopOutside(pid: number, start: number, end: number, tries: number): bo
   return false;
 }
 
-let known: true | string | null = null;
-
-/**
- * True if the clocks of processes can be skewed here, else the reason why not. A probe can fail by chance, which would cost
- * a test its clock faults. So a failure is confirmed, and only a success is remembered.
- */
-export function clockSupport(): true | string {
-  if (known !== true) known = tryOut() === true || tryOut();
-  return known;
+/** A probe can fail by chance, which would cost a test its clock faults. So a failure is confirmed, and only a success is remembered. */
+function probeWith(wrapper: readonly string[]): () => true | string {
+  let known: true | string | null = null;
+  return () => {
+    if (known !== true) known = tryOut(wrapper) === true || tryOut(wrapper);
+    return known;
+  };
 }
 
-let knownInNamespace: true | string | null = null;
+/** True if the clocks of processes can be skewed here, else the reason why not. */
+export const clockSupport = probeWith([]);
+
+const supportInNamespace = probeWith(['unshare', '-Ur']);
 
 /** The same for the processes of Clew's own user namespace, which Yama lets any process of this user trace. */
 export function clockSupportInNamespace(): true | string {
   const support = clockSupport();
-  if (support === true || process.getuid?.() === 0) return support;
-  return (knownInNamespace ??= tryOut(['unshare', '-Ur']));
+  return support === true || process.getuid?.() === 0 ? support : supportInNamespace();
 }
 
-function tryOut(wrapper: readonly string[] = []): true | string {
+function tryOut(wrapper: readonly string[]): true | string {
   if (platform() !== 'linux' || arch() !== 'x64') return 'clocks of servers can be set on Linux and x86-64 only';
   const [program, ...args] = [...wrapper, 'sleep', '60'];
   const child = spawn(program, args, { stdio: 'ignore' }).on('error', () => undefined);
