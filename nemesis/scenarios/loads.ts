@@ -3,16 +3,10 @@
 import type { ScenarioContext } from './context.ts';
 import { leaderOf, remove, waysToRemove } from './steps.ts';
 
-/** Each row, with what it finds. A policy can switch one off by its name. */
-export const loadRows = {
-  denseBurst:
-    'bugs that need much data, such as a second segment or a rewrite of the log, and races of background work',
-  firstReads: 'a node that serves before it has recovered, or before it has noticed that it was replaced',
-} as const;
+/** docs/reference/workloads.md says what each row finds. A policy can switch one off by its name. */
+export const loadRowNames = ['denseBurst', 'firstReads'] as const;
 
-export type LoadRow = keyof typeof loadRows;
-
-export const loadRowNames = Object.keys(loadRows) as readonly LoadRow[];
+export type LoadRow = (typeof loadRowNames)[number];
 
 /** The leader crashes in the middle of many calls. Resolves to false once the run has had its share of those. */
 export async function denseBurst(context: ScenarioContext): Promise<boolean> {

@@ -8,7 +8,7 @@ import { scenarioMixes as mixes } from '../../../../nemesis/scenarios/mixes.ts';
 import type { PolicyChanges } from '../../../store/campaign.ts';
 import { openingRunsMax } from '../../../store/opening.ts';
 import { trialMoves } from '../../../store/plan.ts';
-import { loadRows } from '../../../../nemesis/scenarios/loads.ts';
+import { loadRowNames } from '../../../../nemesis/scenarios/loads.ts';
 
 const profiles = {
   failovers: { share: 2, scenarios: mixes.failovers, openingScenarios: mixes.firstFailovers },
@@ -161,7 +161,8 @@ export function checkPolicyChanges(changes: unknown, faults: readonly string[]):
     optional(list(`a list out of ${[...new Set(known)].join(', ')}`, (name) => known.includes(name as string), max));
   const check = only({
     off: namesOutOf([
-      ...[layers, profiles, scenarios, conditions, loadRows].flatMap(Object.keys),
+      ...[layers, profiles, scenarios, conditions].flatMap(Object.keys),
+      ...loadRowNames,
       ...trialMoves,
       ...faults,
     ]),
