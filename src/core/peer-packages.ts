@@ -31,7 +31,7 @@ export const peerPackages = {
   'the system redis-feed': { ioredis: '5.3.0' },
   'the system redis-sentinel': { ioredis: '5.3.0' },
   'the system valkey-cluster': { ioredis: '5.3.0' },
-  'the system zookeeper': { 'node-zookeeper-client': '1.1.3' },
+  'the system zookeeper': { 'node-zookeeper-client': '1.2.1' },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 export type Feature = keyof typeof peerPackages;
