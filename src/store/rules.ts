@@ -17,7 +17,7 @@ export const optionalChecks = [
   'final-state',
   // After the final checks, the nodes are restarted and checked again. A list has that among its faults, and lasts until they end.
   'final-restart',
-  // A run that is invalid already ends, where it would wait long for a restarted server. So does one that serves no call.
+  // A run that is invalid already ends, where it would wait long for a restarted server or a replica. So does one that serves no call.
   'stops-waiting',
   // The user's `replicaDigest` is also called during the load, to show that it depends on the data.
   'digest-changes',

@@ -20,6 +20,7 @@ import { exitedNodes, mayStop } from '../../check/bad-disk.ts';
 import { withSubclass } from '../../../core/subclass.ts';
 import { traitorsOf } from '../../plan/planned-faults.ts';
 import { startTimeout } from '../../../cluster/timeouts.ts';
+import { invalidityCheck } from './invalid-run.ts';
 import { hasFatalHistory } from '../../watch/early-end.ts';
 
 const claim = 'replicas-agree';
@@ -103,7 +104,7 @@ export async function checkMembers(run: Run): Promise<Verdict | null> {
 
 function disagreement(
   run: Run,
-  { problems, lag, subject, subclass, shortenedBy, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
+  { problems, lag, subject, subclass, shortenedBy, isGivenUp, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
   since = 'the last operation',
 ): Verdict {
   if (run.abort.signal.aborted) return notChecked('the run ended early');
@@ -111,8 +112,10 @@ function disagreement(
     shortenedBy === null ? `${timeoutMsOf(run) / 1000} s after ${since}` : `after a short wait, since ${shortenedBy}`;
   // A lag decides the subclass, and may explain why the data differs.
   const quoted = [...new Set([lag ?? problems[0], problems[0]])];
-  const reason = `${when}, ${quoted.join('; ')}${andMore(problems.length - quoted.length + 1)}`;
-  return failedClaim(run.underTest.system, claim, reason, {
+  const found = `${quoted.join('; ')}${andMore(problems.length - quoted.length + 1)}`;
+  // The replicas might still have agreed in time.
+  if (isGivenUp) return notChecked(`the run was invalid already, so it ended while ${found}`);
+  return failedClaim(run.underTest.system, claim, `${when}, ${found}`, {
     subclass,
     subject,
     ...(stuckNodes.length > 0 && { stuckNodes }),
@@ -248,6 +251,7 @@ async function untilAgreed(
     isInvalid ??= hasFatalHistory(run, run.history);
     return isInvalid ? 'the history was already invalid' : null;
   };
+  const isRunInvalid = invalidityCheck(run, claim);
   for (let delayMs = pauseMs.first; ; delayMs = Math.min(2 * delayMs, maxMs)) {
     const isLast = hasExpired() || run.abort.signal.aborted;
     const { replicas, errors, silent } = await readRound(run, nodes, sources, agreed);
@@ -264,7 +268,9 @@ async function untilAgreed(
     const subclass = classify(replicas, disagreements);
     const isOverdue = problems.length > 0 && !isLast && clock.now() >= shortDeadline;
     const shortenedBy = isOverdue ? whyShortWait(subclass) : null;
-    if (problems.length === 0 || isLast || shortenedBy !== null) {
+    // A listed plan repeats a comparison before the last operation, and would not give up at the same moment.
+    const isGivenUp = problems.length > 0 && !isLast && run.end.isComplete && isRunInvalid();
+    if (problems.length === 0 || isLast || shortenedBy !== null || isGivenUp) {
       const stuckNodes = [...new Set([...disagreements.flatMap(({ lagging = [] }) => lagging), ...silent])];
       const lag = disagreements.find(({ lagging }) => lagging !== undefined);
       return {
@@ -273,6 +279,7 @@ async function untilAgreed(
         subject: { nodes: silent, ...disagreements[0]?.subject, ...lag?.subject },
         subclass,
         shortenedBy,
+        isGivenUp,
         stuckNodes,
         compared,
         omitted: nodes.filter(isOmitted),

@@ -10,16 +10,14 @@ import { untilNodesAreBack } from '../../../cluster/node-starts.ts';
 import { deadlineIn } from '../../../cluster/timeouts.ts';
 import { describeFailure } from '../../../core/crash-output.ts';
 import { describeException } from '../../../core/logged-exceptions.ts';
+import { livenessChecks } from '../../check/check-run.ts';
 import { neverReady } from '../../check/limit-advice.ts';
-import { observedViolations } from '../../check/observed.ts';
 import type { Run } from '../run.ts';
-import { isHistoryInvalidSoFar } from '../watchers/live-check.ts';
+import { invalidityCheck } from './invalid-run.ts';
 
 const pollMs = 250;
 /** The least time for a restart that has had an uncaught exception, or has changed the version. */
 const suspectStartMs = 30_000;
-/** A run that is invalid already waits only this long. */
-const shortWaitMs = 10_000;
 
 /** A node need not start on a disk that has failed, nor without its peers. */
 function mustStart({ cluster, faults, watchers, abort }: Run, node: NodeId): boolean {
@@ -47,7 +45,7 @@ async function untilBack(
   const { cluster, watchers, timeouts, time } = run;
   const limitMs = Math.max(watchers.service.restarts.limitMs(leastMs), timeouts.failoverMs);
   const deadline = deadlineIn(cluster.clock, limitMs + watchers.service.timeline.backoffMs(time.nowMs()));
-  const isInvalid = invalidityCheck(run);
+  const isInvalid = invalidityCheck(run, neverReady, run.end.isComplete ? livenessChecks : []);
   try {
     while (mustStart(run, node)) {
       const isLast = cluster.clock.now() >= deadline();
@@ -61,21 +59,6 @@ async function untilBack(
   } finally {
     run.end.awaited = null;
   }
-}
-
-/** Returns whether a wait that begins now can't change the verdict any more. */
-function invalidityCheck(run: Run): () => boolean {
-  const { rules, time } = run;
-  let dueMs = rules.checks.includes('stops-waiting') ? time.nowMs() + shortWaitMs : Infinity;
-  let isFirst = true;
-  return () => {
-    if (time.nowMs() < dueMs) return false;
-    dueMs += shortWaitMs;
-    // A later outage is probably that of the awaited node, which would be the better reason.
-    const hasOtherViolation = isFirst && Object.keys(observedViolations(run)).length > 0;
-    isFirst = false;
-    return hasOtherViolation || isHistoryInvalidSoFar(run);
-  };
 }
 
 function stopWaiting({ say, abort }: Run, node: NodeId): void {

@@ -1,6 +1,8 @@
 /** The comparison of the replicas at the end of a run, on a scripted cluster whose last operation comes soon after 8 s. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { neverReady } from '../../../../src/runner/check/limit-advice.ts';
+import { classOf } from '../../../../src/store/failures.ts';
 import { runScript, type Moment, type Script } from '../../scripted-cluster.ts';
 
 const claims = ['replicas-agree'];
@@ -90,4 +92,54 @@ it('a run of a campaign waits less for a failure that earlier runs have had', as
     course: { knownStalls: ['replicas-agree › different data'] },
   });
   expect(verdict?.reason).toMatch(/^after a short wait, since earlier runs have failed in this way, /);
+});
+
+describe('a test that is invalid already', () => {
+  const lost = { name: 'lost', check: () => ({ valid: false, reason: 'a write was lost', needsFinalState: true }) };
+  const stale: Script['serve'] = ({ f, s }) => (f === 'read' && s > 3 && s < 4 ? { value: -1 } : undefined);
+  async function ending(script: Script) {
+    let endS = 0;
+    const digest = (moment: Moment) => ((endS = moment.s), differsUntil(Infinity)(moment));
+    const run = await compare({ digest, fields: { settlesWithinS: undefined }, ...script });
+    return { ...run, endS };
+  }
+
+  it.each<[string, Script]>([
+    ['an incremental checker', { serve: stale }],
+    ['a checker of the final state', { workload: { checkers: () => [lost] } }],
+  ])('by %s does not wait for the replicas, and does not blame them', async (_, script) => {
+    const { endS, check, failures } = await ending(script);
+    expect(endS).toBeLessThan(30);
+    expect(failures).toHaveLength(1);
+    expect(check).toMatchObject({
+      status: 'not-checked',
+      reason: expect.stringMatching(/invalid already.*"old" at n2/),
+    });
+  });
+
+  it.each<[string, Script]>([
+    ['its failure may be accepted', { serve: stale, rules: { checks: ['final-state'] } }],
+    ['it replays a failure of the replicas', { serve: stale, plan: { found: { failure: 'replicas-agree' } } }],
+    [
+      'its checker could not decide',
+      { workload: { checkers: () => [{ ...lost, check: () => ({ valid: 'unknown' }) }] } },
+    ],
+  ])('waits for the whole time if %s', async (_, script) => {
+    const { endS, verdict } = await ending(script);
+    expect([endS > 180, verdict?.valid]).toEqual([true, false]);
+  });
+
+  it('by its final reads does not wait for a restarted node, unless that node explains its only violation', async () => {
+    const deadNode: Script = {
+      fields: { ready: () => true },
+      faults: [{ kind: 'kill', nodes: ['n2'], s: 2, forS: 1 }],
+      isReady: ({ restarts }) => restarts === 0,
+      status: ({ restarts }) => (restarts === 0 ? { role: 'follower' } : undefined),
+      serve: ({ restarts }) => (restarts === 0 ? undefined : 'refuse'),
+    };
+    const { reasons, journal } = await runScript({ ...deadNode, workload: { checkers: () => [lost] } });
+    expect(reasons[0]).toBe('a write was lost');
+    expect(journal.filter((line) => line === 'ready n2').length).toBeLessThan(60);
+    expect((await runScript(deadNode)).failures.map(classOf)).toContainEqual(expect.stringContaining(neverReady));
+  });
 });
