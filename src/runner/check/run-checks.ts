@@ -67,7 +67,7 @@ export function checksOfVerdicts(
     // The user has not asked for the claims of a bundled system.
     const isNamed =
       claim === undefined ? required.includes(name) : isClaimed(underTest.system, claim) && isModulePath(plan.system);
-    // Only the final reads of servers wait for as long as this checker needs.
+    // The final reads of a protocol wait for as long as this checker needs only if they are transactions.
     const isIncidental = name === 'updates' && !run.supports.runPrograms;
     const isRequired = isNamed && !isIncidental && verdict.isApplicable !== false;
     const passEvidence = verdict.passEvidence ?? (ofWorkload.includes(name) ? ofCalls : undefined);

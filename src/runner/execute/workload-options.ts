@@ -9,13 +9,15 @@ import { settingsFor } from '../resolve/requirements.ts';
 import type { Run } from './run.ts';
 
 export function optionsOf(
-  { plan, underTest: { system }, cluster, supports, requirements, history, watchers, timeouts }: Run,
+  { plan, underTest: { system, workload }, cluster, supports, requirements, history, watchers, timeouts }: Run,
   mix: DrawnSchedule['mix'],
 ): WorkloadOptions {
   const { isConvergence, isWeakerModel, settling } = requirements;
   const { seed, concurrency, nodes } = plan;
   const hostile = shareOf(Object.keys(traitorsOf(plan)), nodes, system.budget?.power?.(nodes.length));
-  const promised = { isConvergence, isLess: isWeakerModel && supports.runPrograms, ...settling };
+  // Final reads that follow the last update at once may be stale, and can't show that it was lost.
+  const isLess = isWeakerModel && (supports.runPrograms || workload.operatesOn === 'transactions');
+  const promised = { isConvergence, isLess, ...settling };
   const tests = cluster.tests && {
     tests: cluster.tests.commands,
     isHealed: () => history.nemesis.some(beginsHealing),

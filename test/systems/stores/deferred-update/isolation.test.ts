@@ -22,6 +22,12 @@ async function run(options: Partial<TestOptions>): Promise<Judged> {
 }
 
 describe('the setting isolation', () => {
+  it('has final reads that can show the loss of each key’s last update, where reads may be stale', async () => {
+    const settings = { isolation: 'snapshot-isolation' };
+    const [first] = await simulated({ system: system.name, faults: [], timeLimitS: 1, seed: 1, settings });
+    expect(first?.verdicts['updates']?.checks).toMatchObject([{ name: 'updates (final state)', status: 'passed' }]);
+  });
+
   it.each<readonly [IsolationLevel, IsolationLevel]>([
     ['serializable', 'strict-serializable'],
     ['snapshot-isolation', 'serializable'],
