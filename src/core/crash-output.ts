@@ -115,3 +115,23 @@ export function decisiveLine(output: CrashOutput, { withErrorField = false } = {
   if (worst < 0) return { line: first ?? lines.at(-1) ?? '', isError: first !== undefined };
   return { line: lines.find((line) => severity(line) === worst) ?? '', isError: true };
 }
+
+// A trace has a crash only as its sentence, as all files had up to 0.7.0. So these patterns never change.
+const knownEnd = /^(?<problem>[^]*?): its (?:uncaught error: (?<uncaught>[^]*)|earlier output: [^]*)$/;
+const lastOutput = /^(?<problem>[^]*?): (?:its first error: (?<firstError>[^]*?); )?its last words: (?<last>[^]*)$/;
+
+/** `Crash.program`. It takes each ` | ` within a line for the end of that line. Null if the message quotes no output. */
+export function programFailureOf(message: string): ProgramFailure | null {
+  const { problem, uncaught, firstError, last } = (knownEnd.exec(message) ?? lastOutput.exec(message))?.groups ?? {};
+  if (problem === undefined) return null;
+  if (last !== undefined) return { problem, output: { last: last.split(' | '), ...omitUndefined({ firstError }) } };
+  return { problem, output: uncaught === undefined ? { last: [], isStale: true } : { last: [], uncaught } };
+}
+
+/** Adds to a crash that was stored as its sentence what its class depends on. */
+export const withProgram = <Stored extends { readonly message: string; readonly program?: ProgramFailure }>(
+  crash: Stored,
+): Stored => ({
+  ...omitUndefined({ program: programFailureOf(crash.message) ?? undefined }),
+  ...crash,
+});

@@ -26,7 +26,7 @@ import { isClaimed } from '../resolve/claims.ts';
 import { checkersOfLess, requirementsOf } from '../resolve/requirements.ts';
 import type { SystemUnderTest } from '../resolve/extensions.ts';
 import { healingOf } from '../../history/nemesis-record.ts';
-import { withProgram } from '../../store/migrations/classes.ts';
+import { withProgram } from '../../core/crash-output.ts';
 
 export interface StoredRun {
   readonly plan: RunPlan;

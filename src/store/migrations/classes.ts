@@ -5,12 +5,11 @@
 
 import type { Crash } from '../../../checkers/crashes.ts';
 import { causeOfFailure } from '../../core/cause.ts';
-import { describeFailure, type ProgramFailure } from '../../core/crash-output.ts';
+import { describeFailure, programFailureOf, type ProgramFailure } from '../../core/crash-output.ts';
 import { subclassOfOutput } from '../../core/first-error.ts';
 import { isObject } from '../../core/json.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { isSameFailure, withoutSubclass, type FailureNames } from '../../core/subclass.ts';
-import { programFailureOf } from './sentences.ts';
 
 /** The first releases had a program's whole output in the class of its crash. */
 export function migrateClass(failure: string): string {
@@ -18,12 +17,6 @@ export function migrateClass(failure: string): string {
   const program = failure.startsWith(check) ? programFailureOf(failure.slice(check.length)) : null;
   return program === null ? failure : check + causeOfFailure(program);
 }
-
-/** A trace has a crash only as its sentence, from which this recovers what its class depends on. */
-export const withProgram = <Stored extends Pick<Crash, 'message' | 'program'>>(crash: Stored): Stored => ({
-  ...omitUndefined({ program: programFailureOf(crash.message) ?? undefined }),
-  ...crash,
-});
 
 /** For any record with a field `failure`. */
 export const withMigratedClass = <Found>(found: Found): Found =>

@@ -3,11 +3,11 @@
 import { passedInRun } from '../../../checkers/checks.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
+import { withProgram } from '../../core/crash-output.ts';
 import { isObject } from '../../core/json.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { earlierFindings } from './findings.ts';
 import { errorOf } from './sentences.ts';
-import { withProgram } from './classes.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -6,7 +6,7 @@ import { wordsOf } from '../../../src/cluster/node-log.ts';
 import { simulatedServices } from '../../../src/sim/programs/cluster.ts';
 import { system } from './start-up/start-up.clew.ts';
 import { crashKind } from '../../../src/store/crashes.ts';
-import { withProgram } from '../../../src/store/migrations/classes.ts';
+import { withProgram } from '../../../src/core/crash-output.ts';
 
 const module = `${import.meta.dirname}/start-up/start-up.clew.ts`;
 
