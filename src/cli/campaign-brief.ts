@@ -28,7 +28,7 @@ import {
 } from '../store/campaign.ts';
 import { checkedInNoRun } from '../store/check-totals.ts';
 import { labelledRow, moreLine, skippedLines } from './brief-lines.ts';
-import { campaignHeading, resumeCommand, type CampaignPlace } from './campaign-text.ts';
+import { campaignHeading, resumeCommand, scheduleOf, type CampaignPlace } from './campaign-text.ts';
 import type { Colours } from './colours.ts';
 import { violationSentences } from './run-brief.ts';
 import { describeReport } from './run-output.ts';
@@ -75,7 +75,9 @@ async function failureLines(
     ['timing', describeTiming(found)],
     ['stall', smallest?.stallsAt === undefined ? null : stallText(smallest.stallsAt, smallest.isMinimal)],
     ['hold', smallest?.holds?.at(-1) ?? null],
+    ['damage', smallest?.damage?.at(-1) ?? null],
     ['note', problem ?? null],
+    ['schedule', stored === null ? scheduleOf(found, campaign) : null],
     ['also', others.length === 0 ? null : others.map((one) => one.failure).join('; ')],
   ] as const;
   return [
@@ -121,9 +123,10 @@ export async function campaignBrief(
   const length = describeLength(record);
   const stored = first === undefined ? null : storedRunOf(first, directory);
   const seed = first?.seeds[0] ?? record.undecided?.[0]?.seed;
+  const schedule = first === undefined ? null : scheduleOf(first, directory);
   const next =
-    stored !== null
-      ? `${clewCommand()} replay ${quote(`${stored}/schedule.json`)}${named}`
+    schedule !== null
+      ? `${clewCommand()} replay ${quote(schedule)}${named}`
       : seed !== undefined
         ? commandToRepeat(seed, record, directory, named)
         : isComplete

@@ -150,7 +150,12 @@ export interface Smallest {
   readonly stallsAt?: readonly string[];
   /** Where that run holds calls, a sentence for each hold. Absent: nowhere. */
   readonly holds?: readonly string[];
+  /** The files that it damages, a sentence for each fault. Absent: none. */
+  readonly damage?: readonly string[];
 }
+
+/** The directory of a seed's unshrunk run, relative to the campaign's. */
+export const firstRunFolder = (seed: number): string => `failures/seed-${seed}`;
 
 /** Only shrinking that has finished shows that the failure needs what is left. */
 export function stallText(lines: readonly string[], isMinimal: boolean): string {

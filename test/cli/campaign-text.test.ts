@@ -1,3 +1,4 @@
+import { mkdir, writeFile } from 'node:fs/promises';
 import { createColors } from 'picocolors';
 import { expect, it } from 'vitest';
 import { campaignBrief } from '../../src/cli/campaign-brief.ts';
@@ -5,6 +6,10 @@ import { campaignText } from '../../src/cli/campaign-text.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { campaignStatistics } from '../../src/search/fuzz/check/statistics.ts';
 import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
+import type { ShrunkSeed } from '../../src/search/fuzz/execute/work.ts';
+import { smallestFrom } from '../../src/search/fuzz/shrink/shrink-class.ts';
+import type { FailureClass } from '../../src/store/campaign.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
 
 it('the summary names the probes that no run reached, and those that under a quarter did, the rarest first', async () => {
   const { requested } = await resolveFuzz({ system: 'raft' });
@@ -82,4 +87,36 @@ it.each([
     createColors(false),
   );
   expect(text.split('\n').filter((line) => line.includes('cost:'))).toEqual(lines);
+});
+
+/** The summary for a terminal, and that for a pipe. */
+async function summariesOf(found: Partial<FailureClass>, directory = 'campaign'): Promise<readonly string[]> {
+  const { requested } = await resolveFuzz({ system: 'raft' });
+  const empty = campaignStatistics([]).record(requested, { smallest: new Map(), problems: new Map() }, '');
+  const failures = [{ failure: 'crashes', seeds: [3], count: 1, reason: 'n1 crashed', smallest: null, ...found }];
+  const timing = { startedAt: '', seconds: 1, jobs: 1, busySeconds: 1 };
+  const campaign = { record: { ...empty, runs: 1, failures }, timing, isComplete: false };
+  const place = { directory, report: 'report.html', isInterrupted: true };
+  const colours = createColors(false);
+  return [JSON.stringify(await campaignBrief(campaign, place, colours)), campaignText(campaign, place, colours)];
+}
+
+it('damage to a disk has its own label', async () => {
+  const faults = [{ kind: 'damage', node: 'n1', how: { kind: 'delete' }, changes: ['wal is deleted'], atMs: 1 }];
+  const plan = { nodes: ['n1'], simulator: {}, course: { operations: [], faults } };
+  const smallest = smallestFrom({ plan, seed: 3, isMinimal: true } as unknown as ShrunkSeed, 'd');
+  for (const text of await summariesOf({ smallest })) {
+    expect(text).toMatch(/ {2}damage +n1’s disk: wal is deleted/);
+    expect(text).not.toContain('  hold ');
+  }
+});
+
+const directory = temporaryFolder('stopped');
+
+it('a stopped campaign names the schedule that it has kept of a class', async () => {
+  for (const text of await summariesOf({}, directory)) expect(text).not.toContain('schedule.json');
+  await mkdir(`${directory}/failures/seed-3`, { recursive: true });
+  await writeFile(`${directory}/failures/seed-3/schedule.json`, '{}');
+  for (const text of await summariesOf({}, directory))
+    expect(text).toContain(`replay ${directory}/failures/seed-3/schedule.json`);
 });

@@ -5,7 +5,7 @@ import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';
 import { isServerCluster } from '../../../runner/resolve/features.ts';
 import type { RequestedCampaign, Smallest } from '../../../store/campaign.ts';
-import { describeHolds } from './name-holds.ts';
+import { describeEach } from './name-holds.ts';
 import type { Outcome, Pool } from '../execute/pool.ts';
 import type { ShrinkProgress } from '../../shrink/shrinker.ts';
 import { byClarity, type FailedRun } from '../check/failure-classes.ts';
@@ -107,7 +107,6 @@ export function smallestFrom(
   const hasPowerCut = faults.some(({ kind }) => kind === 'power');
   const syncScope =
     hasRestoredName && hasPowerCut && plan.simulator.os?.syncScope === 'file' ? ('file' as const) : undefined;
-  const held = describeHolds(faults);
   const lines = stalledLines(faults);
   const stallsAt = lines.length === 0 ? undefined : lines;
   return {
@@ -121,7 +120,8 @@ export function smallestFrom(
       reason: plan.found?.reason,
       syncScope,
       stallsAt,
-      holds: held.length === 0 ? undefined : held,
+      holds: describeEach('hold', faults),
+      damage: describeEach('damage', faults),
     }),
   };
 }

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { messageOf } from '../../../core/errors.ts';
 import { isServerCluster } from '../../../runner/resolve/features.ts';
 import { loadSimulated } from '../../../runner/resolve/extensions.ts';
-import type { FailureClass } from '../../../store/campaign.ts';
+import { firstRunFolder, type FailureClass } from '../../../store/campaign.ts';
 import { runFile } from '../../../store/layout.ts';
 import { formatPlan, type RunPlan } from '../../../store/plan.ts';
 import { mayContinue, executedPlan, type CampaignState } from '../campaign-state.ts';
@@ -23,7 +23,7 @@ export async function storeFirstRuns(state: CampaignState): Promise<void> {
   const aborted = new Promise<null>((resolve) => signal.addEventListener('abort', () => resolve(null), { once: true }));
   for (const { failure, reason, seeds } of classes) {
     const [seed = options.requested.firstSeed] = seeds;
-    const folder = `failures/seed-${seed}`;
+    const folder = firstRunFolder(seed);
     const isStored = (): boolean => existsSync(runFile(join(options.directory, folder), 'report'));
     // A run from an earlier session stays, since the program may have changed.
     const planOf = (): RunPlan => ({ ...executedPlan(state, seed), found: { failure, reason } });

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { systemUnderTestOf } from '../../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../../src/store/failures.ts';
 import { resolveFuzz, type FuzzOptions } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
-import { describeHolds, withNamedHolds } from '../../../../src/search/fuzz/shrink/name-holds.ts';
+import { describeEach, withNamedHolds } from '../../../../src/search/fuzz/shrink/name-holds.ts';
 import type { ListedPlan } from '../../../../src/search/shrink/edits.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import { drawFor } from '../../../../src/search/fuzz/execute/work.ts';
@@ -70,7 +70,7 @@ it(
       course: { ...plan.course, operations: operations.filter(isLate), faults: faults.filter(isLate) },
     };
     const named = await withNamedHolds(late, await systemUnderTestOf(late));
-    expect(describeHolds(named.course.faults)).toContainEqual(
+    expect(describeEach('hold', named.course.faults)).toContainEqual(
       expect.stringMatching(/^a call is held before \w+ on the disk of n1, parcels\.mjs:\d+$/),
     );
     expect((await run(stored(named))).failures.map(classOf)).toEqual(failures.map(classOf));
@@ -87,7 +87,7 @@ it('the fixed service passes trials with holds and crashes, and so does the list
   expect(outcome.trialStartsMs).toHaveLength(20);
   expect(new Set(outcome.injected().map(({ kind }) => kind))).toContain('kill');
   // Only `nap` has a timer, and it must not be held.
-  expect(describeHolds(outcome.injected()).join()).not.toContain('timer');
+  expect((describeEach('hold', outcome.injected()) ?? []).join()).not.toContain('timer');
   const answers = ({ history }: typeof outcome) =>
     history
       .filter(({ type, process }) => type !== 'invoke' && process !== 'nemesis')
