@@ -212,6 +212,8 @@ function describeFault(fault: FaultInterval): string {
   const site = heldSite(fault);
   if (site !== null) return `${site.isThread ? 'a thread ' : ''}stalls before ${site.place}`;
   if (kind === 'command') return `an administrator starts “${faultName(fault)}”`;
+  if (kind === 'byzantine' && (fieldsOf(done)['traitor'] ?? shape) === 'twins')
+    return 'runs as two copies with one identity, so it may tell its peers different things';
   if (cut !== undefined)
     return `${'clogged' in fieldsOf(done) ? 'messages are held back' : 'the network is cut'}: ${cut}`;
   const meaning = faultMeanings.get(`${kind} ${shape}`) ?? faultMeanings.get(kind);

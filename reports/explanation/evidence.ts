@@ -8,6 +8,8 @@ export interface Candidate extends ExplanationStep {
   readonly seq?: number;
   /** Replaces the text if there is room. */
   readonly longer?: string;
+  /** The text has the node's own account of a decision. */
+  readonly isDecision?: boolean;
   /** The invocation index of the operation that it describes. */
   readonly operation?: number;
   /** The command that it applies, with its effects, as the JSON that every replica reports. */

@@ -40,13 +40,18 @@ const unlimited: Size = { steps: Infinity, words: Infinity };
 /** A section of its own has all actions of a program. */
 const programStepsMax = 7;
 
+/** A node's own account may be longer than other sentences, since its inputs often show the bug. */
+const decisionWordsMax = 90;
+
 const noStoryNote =
   'Clew follows no value for this kind of result. These are the operations that show it, and what happened around them, which need not be the cause.';
 
-type Choice = Candidate & Partial<ClusterStep>;
+type Choice = Candidate & Partial<ClusterStep> & { readonly isWhole?: boolean };
 
-const wordsOf = (steps: readonly Candidate[]): number =>
-  steps.reduce((sum, { text }) => sum + wordCount(plainSentence(text)), 0);
+const sentenceOf = ({ text, isWhole = false }: Choice): string =>
+  plainSentence(text, isWhole ? decisionWordsMax : undefined);
+
+const wordsOf = (steps: readonly Choice[]): number => steps.reduce((sum, step) => sum + wordCount(sentenceOf(step)), 0);
 
 /** Faults that begin together, such as one for each link, may read the same. */
 const isSame = (a: Candidate, b: Candidate): boolean =>
@@ -181,6 +186,15 @@ function choose(
   return filled(lengthened(withContext, size), optional, size);
 }
 
+/** Chooses again if a chosen decision would be cut, so that the most relevant of those has room for all its inputs. */
+function withWholeDecision(evidence: Evidence, select: (from: Evidence) => readonly Choice[]): readonly Choice[] {
+  const chosen = select(evidence);
+  const whole = chosen
+    .map((step): Choice => ({ ...step, isWhole: true }))
+    .find((step) => step.isDecision === true && sentenceOf(step) !== plainSentence(step.text));
+  return whole === undefined ? chosen : select({ ...evidence, required: [...evidence.required, whole] });
+}
+
 function eventNotes(
   events: readonly ClusterStep[],
   chosen: readonly Choice[],
@@ -219,9 +233,9 @@ const selectedLinks = ({ links = [] }: Evidence, steps: readonly Candidate[]): r
     .map(({ from, to, label }) => ({ from: steps.indexOf(from), to: 'lostAt' in to ? to : steps.indexOf(to), label }))
     .filter(({ from, to }) => from >= 0 && to !== -1);
 
-function finished(step: Candidate, all: readonly Candidate[], moreDetails: readonly string[]): ExplanationStep {
+function finished(step: Choice, all: readonly Candidate[], moreDetails: readonly string[]): ExplanationStep {
   const { kind, ns, invokedNs = ns, untilNs, node, label, details } = step;
-  const text = plainSentence(step.text);
+  const text = sentenceOf(step);
   const hasWaited = all.some(
     (other) => other !== step && [other.ns, other.untilNs ?? other.ns].some((at) => invokedNs < at && at < ns),
   );
@@ -236,6 +250,16 @@ function finished(step: Candidate, all: readonly Candidate[], moreDetails: reado
     text,
     details: [...wait, ...details, ...moreDetails].filter((detail) => sentence(detail) !== text),
   };
+}
+
+/** Long enough for a sync. An earlier decision may have nothing to do with the violation. */
+const justBeforeNs = 10e6;
+
+/** Points to a step where an invariant has failed, and no rule has named a cause. */
+function lastDecisionIn(steps: readonly Candidate[], { record }: Symptom): readonly string[] {
+  const last = steps.findLast(({ isDecision, node }) => isDecision === true && node === record?.node);
+  if (last === undefined || record?.kind !== 'violation' || record.time - last.ns > justBeforeNs) return [];
+  return [`Just before, on ${last.node} at ${moment(last.ns)}:`, plainSentence(last.text)];
 }
 
 /** Null unless a run failed, and there is more to say than its symptom. `finding` is the one that the page leads with. */
@@ -271,7 +295,8 @@ export function explanationOf(
   const schedule = run.isShrunk === true ? scheduleOf(run, summary, symptom, cluster) : [];
   const context = cluster.filter(({ ns }) => ns <= (cause.untilNs ?? Infinity));
   const events = evidence.isTraced ? [] : (evidence.events ?? eventsBefore(evidence, context, summary));
-  const chosen = choose(evidence, context, events, schedule.length <= minimalMax ? schedule : []);
+  const listed = schedule.length <= minimalMax ? schedule : [];
+  const chosen = withWholeDecision(evidence, (from) => choose(from, context, events, listed));
   const hasRemark = cause.sentences.length > 0 || evidence.notes.includes(noStoryNote) || events.length > 0;
   if (!hasRemark && schedule.length === 0 && chosen.every((step) => symptom.steps.includes(step))) return null;
   const steps = chosen.toSorted((a, b) => a.ns - b.ns || orderOf(a) - orderOf(b));
@@ -280,7 +305,8 @@ export function explanationOf(
   const isCauseKnown = damage >= 0 || cause.steps.length > 0 || run.isShrunk === true;
   // Without a finding, `answered` says what clients noticed of a node's violation.
   const answered = cause.isElsewhere && finding !== null ? null : summary.answered;
-  const sentences = [...cause.sentences, answered ?? []].flat();
+  const named = cause.sentences.length > 0 ? cause.sentences : lastDecisionIn(steps, symptom);
+  const sentences = [...named, answered ?? []].flat();
   return {
     ...(sentences.length > 0 && { cause: sentences.join(' ') }),
     subject: { ...symptom.subject, ...evidence.subject },

@@ -40,7 +40,6 @@ export const plainText = (text: string): string =>
     .replaceAll(longId, (id) => `…${id.slice(-4)}`)
     .replaceAll(/(\d\.\d{3})\d{4,}|(\d{10})\.\d+/g, '$1$2');
 
-/** A node's own account may be longer than other sentences, since its inputs often show the bug. */
 const sentenceWordsMax = 38;
 
 /** Leaves out remarks in parentheses, the longest first, and cuts the end only if that is not enough. */
@@ -52,15 +51,20 @@ export function shortened(text: string, most: number): string {
   return remark === undefined ? firstWords(text, most) : shortened(text.replace(remark, ' (…)'), most);
 }
 
-export const plainSentence = (text: string): string =>
-  sentence(shortened(plainText(text).replace(/\.$/, ''), sentenceWordsMax)).replace(/…\.$/, '…');
+export const plainSentence = (text: string, most = sentenceWordsMax): string =>
+  sentence(shortened(plainText(text).replace(/\.$/, ''), most)).replace(/…\.$/, '…');
 
 /** A verb in the third person. In `cars gets`, the first word is who acts. */
 const verb = /(?<!\S|the )(?!(?:as|is|its|ms|this|was|yes) )[a-z-]*[a-rtv-z]s(?![\w-]| (?:gets|has) )/;
 const object =
   /^ (?:out\b|(?:(?!(?:at|by|for|in|of|on|to|with|after|from) )[a-z]+ )?\w*\d\b(?![.:]\d| (?:more|of|ms)\b))/;
 
-/** The verb of a clause, with its object if that has a number: `wins term 3`. Without such a verb, its first word. */
+/** One or two words that end the clause, or that a preposition follows: ` commit proof` in ` commit proof for 10`. */
+const linking = '(?:after|and|as|at|by|for|from|in|is|of|on|since|that|to|up|with)';
+const shortObject = new RegExp(`^(?: (?!(?:${linking}|an?|its?|the)\\b)[a-z-]+){1,2}(?=$|[,;.]| ${linking} )`);
+const labelMax = 16;
+
+/** The verb of a clause, with its object if that has a number or is short: `wins term 3`, `votes yes`. Without such a verb, its first word. */
 export function labelOf(clause: string): string {
   const found = verb.exec(clause.split(/[(“;:]/)[0] ?? '');
   if (found === null) return /[\p{L}-]{3,}/u.exec(clause.replace(/^the /, ''))?.[0] ?? 'acts';
@@ -71,5 +75,6 @@ export function labelOf(clause: string): string {
   const quoted = !['gets', 'sends', 'reports'].includes(found[0])
     ? undefined
     : /^ “[a-z-]+(?=[ ”])/.exec(rest)?.[0].replace('“', '');
-  return `${found[0]}${numbered ?? completion ?? quoted ?? ''}`;
+  const short = shortObject.exec(rest)?.find((words) => found[0].length + words.length <= labelMax);
+  return `${found[0]}${numbered ?? short ?? completion ?? quoted ?? ''}`;
 }

@@ -228,8 +228,11 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
     ...decisions.kindsAt().slice(0, 2),
     decisions.alike(broken)[0],
   ]);
+  const firstOfValues = decisions.valuesAt().slice(0, 2);
   const ranked = distinct([
     ...chain.slice(0, broken?.input?.kind === 'sync' ? 2 : 1),
+    // A conflict of two values begins where each was first taken up.
+    ...(firstOfValues.length > 1 ? firstOfValues : []),
     duplicate && steps.find(({ received }) => received === duplicate.received),
     forgetting,
     changing.find((step) => respondsUndecided(step, trace, focus)),
@@ -248,7 +251,7 @@ export function rankBySubject(subject: ViolationSubject, trace: ProtocolTrace, f
     chain[2],
     ...named.map((at) => changing.findLast((step) => step.node === at)),
     ...decisions.kindsAt().slice(0, 4),
-    ...decisions.valuesAt().slice(0, 2),
+    ...firstOfValues,
     ...others.flatMap((other) => [
       lastAt(node, ({ received }) => received?.from === other)?.sender,
       relevant.findLast((step) => step.node === other && hasReply(step)),

@@ -322,6 +322,7 @@ export function stepCandidate(
     seq: seq + i / length,
     label: label ?? labelOf(text),
     text,
+    isDecision: decisions.some((decision) => text.includes(decision)),
     sent: i === length - 1 ? sent : [],
     received: i === 0 ? [...quorum, cause].flatMap((one) => one?.received ?? []) : [],
     details: i === 0 ? details : [],

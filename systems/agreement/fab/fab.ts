@@ -182,7 +182,7 @@ export class Fab implements Protocol<FabMessage> {
     const m = vouched === 'any' ? request : vouched[0];
     if (view > 0) {
       const result = vouched === 'any' ? 'any value' : m === undefined ? 'no value' : `only ${describeValue(m)}`;
-      this.env.explain?.(key, `finds that ${describeCertificate(certificate)} vouch for ${result} in view ${view}`);
+      this.env.explain?.(key, `allows ${result} in view ${view}, given ${describeCertificate(certificate)}`);
       this.env.probe(vouched === 'any' ? 'vouched-for-any' : 'vouched-for-one', key);
     }
     if (m === undefined) this.#state.journal.add({ type: 'stuck', key, view, certificate });

@@ -91,7 +91,7 @@ export class ThreePhaseCommit extends AtomicCommit<Own, Site> {
     if (commits === null) {
       if (this.isQuorum(round, states)) this.#propose(transaction, round, this.isCommittable([...states.values()]));
     } else if (this.isQuorum(round, acknowledged)) {
-      const why = `since ${acknowledged.size} of its ${sites.length} sites (${[...acknowledged].join(', ')}) are in pre-${commits ? 'commit' : 'abort'}`;
+      const why = `since ${acknowledged.size} of its ${sites.length} sites (${[...acknowledged].join(', ')}) ${acknowledged.size === 1 ? 'is' : 'are'} in pre-${commits ? 'commit' : 'abort'}`;
       this.decide(transaction, commits, sites, why);
     }
   }

@@ -308,6 +308,9 @@ it.each([
   ['cars gets “take s45/0”', 'gets take'],
   ['wins term 3 with the votes of n1', 'wins term 3'],
   ['the decision to commit is in the log', 'decision'],
+  ['has a commit proof for 10 in view 0', 'has commit proof'],
+  ['votes yes; sends “prepare” to n1', 'votes yes'],
+  ['sends pre-abort, since n1 is in wait', 'sends pre-abort'],
 ])('the label of “%s” is “%s”', (clause, label) => {
   expect(labelOf(clause)).toBe(label);
 });
@@ -327,6 +330,31 @@ it.each([
       .rows.join()
       .includes('n1 last responded in term'),
   ).toBe(isOld);
+});
+
+it('a conflict of two values shows the first decision for each, however many follow', () => {
+  const verbs = ['accepts 20', 'accepts 10', 'votes', 'waits', 'asks', 'counts', 'reports', 'retries', 'sleeps'];
+  const records = verbs.map((verb, i) =>
+    decides(i + 1, i < 2 ? 'n1' : `n${2 + (i % 2)}`, 'k1', `${verb} ${'again and '.repeat(16)}again`),
+  );
+  const { rows } = explain(records, { keys: ['k1'], values: [20, 10], nodes: ['n2', 'n3'] });
+  expect(rows.join('\n')).toMatch(/^n1 Accepts 20 .*\nn1 Accepts 10 /);
+});
+
+it('a long decision keeps its last inputs', () => {
+  const inputs = [1, 2, 3, 4, 5, 6].map((n) => `n${n}: history ${n} up to 2 of view 0`).join(', ');
+  const { rows } = explain([decides(1, 'n2', 'slot 1', `begins with history 1, given ${inputs}`)], { slots: [1] });
+  expect(rows[0]).toBe(`n2 Begins with history 1, given ${inputs}.`);
+});
+
+it('the banner of a violated invariant quotes the last decision of its node', () => {
+  const records = [
+    decides(1, 'n2', 'slot 1', 'votes yes'),
+    decides(895, 'n2', 'slot 1', 'aborts alone'),
+    decides(897, 'n1', 'slot 1', 'commits'),
+  ];
+  expect(explain(records, { slots: [1] }).explanation?.cause).toBe('Just before, on n2 at 0.895 s: Aborts alone.');
+  expect(explain(records.slice(0, 1), { slots: [1] }).explanation?.cause).toBeUndefined();
 });
 
 it('a stall has the message that was lost for good, and not a heartbeat that later ones have replaced', () => {
