@@ -4,7 +4,7 @@ import { causeIn } from '../../src/core/subclass.ts';
 import { howToAccept } from '../../src/store/acceptance.ts';
 import type { FailureClass, Smallest } from '../../src/store/campaign.ts';
 import { count } from '../format/values.ts';
-import { describeSkew } from '../summary/clocks.ts';
+import { describeSkew, isOwnSystem } from '../summary/clocks.ts';
 
 /** Says why a class of wrong data has no cause in its name. Null if there is nothing to say. */
 export function describeMissingCause({ isRemainder, isUnprobed }: FailureClass): string | null {
@@ -42,8 +42,8 @@ export const describeVariants = ({ length }: readonly FailureClass[]): string =>
   `${count(length, 'variant')}, which may be one bug or several`;
 
 /** Null unless the shrunk run or the class's cause needs a clock fault. */
-export function describeClassSkew({ failure, clockOffset, smallest }: FailureClass): string | null {
+export function describeClassSkew({ failure, clockOffset, smallest }: FailureClass, system: string): string | null {
   const needsSkew = (smallest?.faultKinds ?? causeIn(failure)?.needs)?.includes('clock');
   if (clockOffset === undefined || needsSkew !== true) return null;
-  return describeSkew(clockOffset, `the run of seed ${clockOffset.seed}`);
+  return describeSkew(clockOffset, isOwnSystem(system), `the run of seed ${clockOffset.seed}`);
 }

@@ -188,7 +188,7 @@ function failureCard(found: FailureClass, record: CampaignRecord, reportAt: (dir
   const { failure, count: times, seeds, reason, smallest, problem, syncScope, follows, firstRun } = found;
   const entry = suggestedEntry(found);
   const cause = describeMissingCause(found);
-  const skew = describeClassSkew(found);
+  const skew = describeClassSkew(found, record.asked.system);
   const more = times > seedsShown ? ', …' : '';
   const again = commandToRepeat(seeds[0] ?? record.asked.firstSeed, record, 'CAMPAIGN-DIRECTORY');
   return html`<article class="failure-card">

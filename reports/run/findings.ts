@@ -27,7 +27,7 @@ import { describeViolationCount, violationCount } from '../summary/violation.ts'
 import { describeWrong, type Call, answeringNode } from '../summary/operations.ts';
 import type { SpectrumResult, SpectrumVerdict } from '../../checkers/spectrum/spectrum.ts';
 import { answerMark } from './banner.ts';
-import { describeReason } from '../summary/spectrum.ts';
+import { describeReason, requiredTitle } from '../summary/spectrum.ts';
 import { anomaliesTable, exampleLink } from '../anomalies/table.ts';
 import { wideTable } from '../html/tables.ts';
 import { statementsView } from '../transactions/client-statements.ts';
@@ -239,6 +239,8 @@ function orderList(orders: NonNullable<Finding['orders']>, wrong: Call, { byInde
 
 interface CardOptions {
   readonly isDrawn?: boolean;
+  /** The title of the consistency model that had to hold. */
+  readonly required?: string | undefined;
   /** Extra content at the end of the card. */
   readonly more?: Html | null;
 }
@@ -247,10 +249,15 @@ interface CardOptions {
 const unmetTitle = (unmet: string, key: string | null): Html =>
   html`${key !== null && html`Key <code>${key}</code>: `}“${unmet}” does not hold in the end`;
 
+/** A finding names the weakest model that it violates, which the user may never have asked for. */
+const describeBroken = (breaks: string, required = breaks): string =>
+  required === breaks ? `not ${breaks}` : `not ${required}, nor ${breaks}`;
+
 const cycleConclusion = 'So each of these would have to come before itself, and no order explains them.';
 
 /** The card of one finding: explanation, expected values, timeline, table and proof steps. */
-function findingCard(finding: Finding, context: FailureContext, { isDrawn = true, more = null }: CardOptions): Html {
+function findingCard(finding: Finding, context: FailureContext, options: CardOptions): Html {
+  const { isDrawn = true, required, more = null } = options;
   const { lineOf, alreadyShown, byIndex } = context;
   const { steps = [], possible, orders = [], known, unmet, breaks, repeats = 1 } = finding;
   const wrong = byIndex.get(finding.operation);
@@ -272,7 +279,7 @@ function findingCard(finding: Finding, context: FailureContext, { isDrawn = true
   const proof = stepList(otherSteps.map((text) => inLines(text, lineOf)));
   return html`<article class="failure-card">
     <h3>
-      ${heading ?? (named === undefined ? `Operation ${number(finding.operation)}, which the history no longer has` : titleOf(named, key, context, subjectOfFinding(finding, context.byIndex)))}${breaks !== undefined && `: not ${breaks}`}
+      ${heading ?? (named === undefined ? `Operation ${number(finding.operation)}, which the history no longer has` : titleOf(named, key, context, subjectOfFinding(finding, context.byIndex)))}${breaks !== undefined && `: ${describeBroken(breaks, required)}`}
     </h3>
     ${!isSaid && html`<p class="explanation">${sentence(reason)}</p>`}
     ${hasRole && !alreadyShown.includes(by) && html`<p class="explanation">Answered by ${by}.</p>`}
@@ -310,12 +317,13 @@ export function findingCards(line: CheckerLine, context: FailureContext, about?:
   const listed = brief.slice(0, moreMax);
   const unlisted = total - 1 - cards.length - listed.length;
   const unordered = all.filter(({ kind }) => kind === notLinearizable);
-  return html`${findingCard(finding, context, { more: divergences(line.verdict) })}
+  const required = requiredTitle(line.verdict);
+  return html`${findingCard(finding, context, { required, more: divergences(line.verdict) })}
   ${
     total > 1 &&
     folded(
       `${number(total - 1)} more of ${describeViolationCount({ [line.name]: line.verdict })}`,
-      cards.map((other, i) => findingCard(other, context, { isDrawn: i < picturesMax })),
+      cards.map((other, i) => findingCard(other, context, { required, isDrawn: i < picturesMax })),
       listed.length > 0 && bullets(listed.map(({ reason }) => reason)),
       unlisted > 0 && html`<p class="note">Not listed here: ${number(unlisted)} of them.</p>`,
     )

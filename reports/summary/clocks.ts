@@ -117,6 +117,13 @@ export function largestOffset(
   return largest;
 }
 
-export const describeSkew = ({ node, offsetMs, atMs }: ClockOffset, run = 'this run'): string =>
+/** A system of the user's is named by the path of its file, and a bundled one by plain words. */
+export const isOwnSystem = (system: string): boolean => /[./\\]/.test(system);
+
+const boundAdvice =
+  ' If the system is not meant to survive such skew, state a lower limit as maxClockSkewMs in its definition.';
+
+/** The definition of a bundled system already has the right limit, and is not the user's to change. */
+export const describeSkew = ({ node, offsetMs, atMs }: ClockOffset, isOwn: boolean, run = 'this run'): string =>
   `Clocks were skewed in ${run}: ${node}’s was ${describeOffset(offsetMs)} at ${duration(atMs * 1e6)}. ` +
-  'That need not be the cause. If the system is not meant to survive such skew, state a lower limit as maxClockSkewMs in its definition.';
+  `That need not be the cause.${isOwn ? boundAdvice : ''}`;

@@ -2,7 +2,7 @@
 
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
-import { spectrumIn } from './spectrum.ts';
+import { requiredTitle } from './spectrum.ts';
 import { findingsIn } from './evidence.ts';
 
 const guarantees: ReadonlyMap<string, string> = new Map(
@@ -68,9 +68,7 @@ interface NamedVerdict {
 /** Undefined for a checker that is unknown here, such as a user's. */
 export function guaranteeOf({ name, verdict }: NamedVerdict): string | undefined {
   if (name === 'holders' && findingsIn(verdict)[0]?.kind === 'together') return 'mutual exclusion';
-  const spectrum = spectrumIn({ consistency: verdict });
-  const title = spectrum?.models.find(({ model }) => model === spectrum.promised)?.title;
-  const { guarantee = title } = fieldsOf(verdict as unknown as Json);
+  const { guarantee = requiredTitle(verdict) } = fieldsOf(verdict as unknown as Json);
   return typeof guarantee === 'string' ? `the guarantee “${guarantee}”` : guarantees.get(name);
 }
 

@@ -17,6 +17,7 @@ import {
   type World,
   type ScenarioPeriod,
 } from '../../src/store/run.ts';
+import { isOwnSystem } from './clocks.ts';
 import { debugCommand, runArguments, type DebugTarget } from './debug-command.ts';
 import { withDivergedRead } from './diverged-read.ts';
 import type { ShownRun } from './shown-run.ts';
@@ -135,6 +136,7 @@ export function inputOfRun(run: ShownRun & { readonly place?: string }): ReportI
     logs,
     explanation,
     isShrunk: isShrunk(test),
+    isOwnSystem: isOwnSystem(test.system),
     notes,
     nodes: test.nodes,
     faults: test.faults,
@@ -152,7 +154,7 @@ export function inputOfRun(run: ShownRun & { readonly place?: string }): ReportI
     facts: [
       ['Nodes', `${number(test.nodes.length)} in ${test.cluster}`],
       ...(traitors === '' ? [] : [['Byzantine nodes', traitors] as const]),
-      ['Clients', number(test.concurrency)],
+      ['Clients', number(clientsOf(run))],
       ['Ran for', cut === null ? ran : `${partOfLimit(test, endOf(run))} (--fail-fast)`],
       // A shrunk run has its own PRNG seed. Used as a campaign seed, that number would give a different run.
       ...(test.command.includes(' replay ') ? [] : [['Seed', String(test.seed)] as const]),
@@ -177,6 +179,12 @@ export const killWaitOf = ({ plan }: TestRecord): number | undefined => plan.sim
 /** A search records the failure in the schedule that it has shrunk. A drawn plan with a failure is the original run. */
 function isShrunk({ plan }: TestRecord): boolean {
   return plan.found !== undefined && plan.course.kind !== 'drawn';
+}
+
+/** Shrinking removes operations but keeps the threads, since a thread's number selects its node. */
+function clientsOf({ test: { plan, concurrency }, history, long }: ShownRun): number {
+  if (plan.course.kind === 'drawn' || long !== undefined) return concurrency;
+  return new Set(history.flatMap(({ process }) => (process === 'nemesis' ? [] : process % concurrency))).size;
 }
 
 const settingsMax = 160;
@@ -218,7 +226,8 @@ export function describeWorld({ kind, traits }: World): string {
   return `${kind}: ${traits.length === 0 ? 'nothing unusual' : traits.join(', ')}`;
 }
 
-function settingsOf({ test, results }: RunData): readonly Setting[] {
+function settingsOf(run: ShownRun): readonly Setting[] {
+  const { test, results } = run;
   const { tookMs = {}, hash = null } = results ?? {};
   return [
     ['System', test.mutant === null ? test.system : `${test.system}, mutant ${test.mutant}`],
@@ -227,7 +236,7 @@ function settingsOf({ test, results }: RunData): readonly Setting[] {
     ['Cluster', test.clusterReason === '' ? test.cluster : `${test.cluster} (${test.clusterReason})`],
     ...(test.world === undefined ? [] : [['World', describeWorld(test.world)] as const]),
     ['Nodes', test.nodes.join(', ')],
-    ['Clients', number(test.concurrency)],
+    ['Clients', number(clientsOf(run))],
     ...scheduleLines(test),
     ['Seed', String(test.seed)],
     ...Object.entries(test.settings).map(([name, chosen]): Line => [`Setting ${name}`, value(chosen)]),

@@ -12,6 +12,12 @@ export function spectrumIn(verdicts: Readonly<Record<string, unknown>>): Spectru
     : null;
 }
 
+/** The title of the model that had to hold. Undefined if none had to, or for the verdict of another checker. */
+export function requiredTitle(verdict: unknown): string | undefined {
+  const spectrum = spectrumIn({ consistency: verdict });
+  return spectrum?.models.find(({ model }) => model === spectrum.promised)?.title;
+}
+
 /** Why a model holds or not, in one sentence. */
 export function describeReason(
   { valid, reason, follows, followsTitle, explanations = [], evidence }: SpectrumResult,

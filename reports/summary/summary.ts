@@ -127,6 +127,8 @@ export interface Summarised extends Pick<ShownRun, 'long'>, NamedWorkload, Fault
     | null;
   /** Whether shrinking has removed the faults that the failure does not need. */
   readonly isShrunk?: boolean;
+  /** Whether the user has defined the system, and so can follow advice about its definition. */
+  readonly isOwnSystem?: boolean;
   /** Its messages tell which client a session belongs to. */
   readonly recording?: { readonly records: readonly TraceRecord[] } | null;
   /** Absent unless the nodes are servers. Null if their run has not stored its polls. */
@@ -319,12 +321,12 @@ function describeSuspectSkew(
   { finding, call, ns }: Violation,
   check: string,
   faults: readonly FaultInterval[],
-  isShrunk = false,
+  { isShrunk = false, isOwnSystem = false }: Summarised,
 ): string | null {
   if (!isShrunk && faults.some(({ kind }) => baseName(kind) !== 'clock')) return null;
   const isWrongResult = finding !== null && call?.completion?.type === 'ok' && !isLostUpdate(call, finding.kind);
   const offset = largestOffset(faults, check, ns ?? Infinity, isWrongResult);
-  return offset === undefined ? null : describeSkew(offset);
+  return offset === undefined ? null : describeSkew(offset, isOwnSystem);
 }
 
 export const describeMissedBug = (searchCommand: string): string =>
@@ -395,7 +397,7 @@ export function summarise(run: Summarised): Summary {
       faults,
     ),
     violationNs === null ? null : describeVersionsAt(versions, violationNs),
-    violation === undefined ? null : describeSuspectSkew(violation, checkers[0]?.name ?? '', faults, run.isShrunk),
+    violation === undefined ? null : describeSuspectSkew(violation, checkers[0]?.name ?? '', faults, run),
     silentForLong(run.results, endNs),
     downForLong(stories, faults, run.history, endNs),
     stoodIn(run.trace),

@@ -55,6 +55,7 @@ function leadingClassOf(found: FailureClass, all: readonly FailureClass[]): Fail
 async function failureLines(
   found: FailureClass,
   others: readonly FailureClass[],
+  system: string,
   campaign: string,
   colours: Colours,
 ): Promise<readonly ScreenLine[]> {
@@ -69,7 +70,7 @@ async function failureLines(
   const rows = [
     ['note', cause],
     ['cause', found.isUnprobed === true ? describeMissingCause(found) : null],
-    ['clocks', describeClassSkew(found)],
+    ['clocks', describeClassSkew(found, system)],
     ['disk', (smallest ?? found).syncScope === undefined ? null : strictFileSystem],
     [smallest?.isMinimal === true ? 'minimal' : 'shrunk', smallest && describeSize(smallest)],
     ['timing', describeTiming(found)],
@@ -113,6 +114,7 @@ export async function campaignBrief(
     failureLines(
       found,
       all.filter((one) => one !== found),
+      requested.system,
       directory,
       colours,
     ),

@@ -44,7 +44,7 @@ async function sectionsOf(plan: RunPlan, name: string) {
   await executeAndStore(plan, await systemUnderTestOf(plan), { directory }, silentObserver);
   const page = await readFile(join(directory, 'report.html'), 'utf8');
   const section = (id: string) => new RegExp(`<section id="${id}">[^]*?</section>`).exec(page)?.[0] ?? '';
-  return { symptom: section('failure'), explanation: section('sequence') };
+  return { page, symptom: section('failure'), explanation: section('sequence') };
 }
 
 it('a shrunk run on one node is drawn whole, below the timeline of its proof', async () => {
@@ -55,6 +55,33 @@ it('a shrunk run on one node is drawn whole, below the timeline of its proof', a
   expect(explanation).toContain('>write 77</text>');
   expect(explanation).toContain('>down</text>');
   expect(symptom).toMatch(/Minimal failing history[^]*<summary>All operations of the shrunk run<[^]*>write k2 77</);
+});
+
+it('a shrunk run states the number of clients that it uses', async () => {
+  const { page } = await sectionsOf({ ...written, concurrency: 10 }, 'idle-clients');
+  expect(page).toContain('Clients: 2 ');
+});
+
+it('the card of a write skew names the required level before the weakest one that it violates', async () => {
+  const operations = [
+    ['k0', 'k1'],
+    ['k1', 'k0'],
+  ].map(([read = '', changed = ''], thread) => {
+    const value = [
+      ['r', read, null],
+      ['w', changed, 1],
+    ];
+    return { atMs: 0, thread, f: 'txn', value };
+  });
+  const plan: RunPlan = {
+    ...written,
+    system: 'percolator',
+    mutant: null,
+    workload: 'txn-rw-register',
+    consistency: { atLeast: 'serializable' },
+    course: { kind: 'listed', operations, faults: [], healMs: [] },
+  };
+  expect((await sectionsOf(plan, 'write-skew')).symptom).toContain(': not serializable, nor repeatable read');
 });
 
 it('a short schedule that no search has shrunk shows only the operations of its proof', async () => {

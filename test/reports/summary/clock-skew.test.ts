@@ -53,12 +53,16 @@ it('a class names its offset and maxClockSkewMs only if it is known to need a cl
     isMinimal: true,
     faultKinds: ['kill'],
   };
-  expect(describeClassSkew(found)).toBeNull();
-  expect(describeClassSkew({ ...found, smallest: { ...smallest, faultKinds: ['clock'] } })).toMatch(
+  const own = './mine.ts';
+  expect(describeClassSkew(found, own)).toBeNull();
+  expect(describeClassSkew({ ...found, smallest: { ...smallest, faultKinds: ['clock'] } }, own)).toMatch(
     /seed 7: n1’s was 2 h ahead.*maxClockSkewMs/,
   );
-  expect(describeClassSkew({ ...found, smallest })).toBeNull();
-  expect(describeClassSkew({ ...found, failure: 'linearizable › stale read, needs only timing' })).toBeNull();
+  expect(describeClassSkew({ ...found, smallest: { ...smallest, faultKinds: ['clock'] } }, 'spanner')).toMatch(
+    /2 h ahead.*need not be the cause\.$/,
+  );
+  expect(describeClassSkew({ ...found, smallest }, own)).toBeNull();
+  expect(describeClassSkew({ ...found, failure: 'linearizable › stale read, needs only timing' }, own)).toBeNull();
 });
 
 it('a run with a skew gets advice only if it is shrunk, or has no other kind of fault', async () => {
@@ -70,10 +74,18 @@ it('a run with a skew gets advice only if it is shrunk, or has no other kind of 
   ] as const;
   const history = [...shrunk.history, ...killed.map((one, i) => ({ ...one, index: shrunk.history.length + i }))];
   const hasAdvice = (changes: object): boolean =>
-    summarise({ ...shrunk, ...changes })
+    summarise({ ...shrunk, isOwnSystem: true, ...changes })
       .remarks.join(' ')
       .includes('maxClockSkewMs');
   expect([{ history }, { isShrunk: false }, { history, isShrunk: false }].map(hasAdvice)).toEqual([true, true, false]);
+});
+
+it('the report of a bundled system states the skew, and does not advise changing the definition', async () => {
+  const run = await readShownRun(unpackRun('quorum-clock', store));
+  const remarksOf = (test: object): string =>
+    summarise(inputOfRun({ ...run, test: { ...run.test, ...test } })).remarks.join(' ');
+  expect(remarksOf({})).toMatch(/Clocks were skewed(?!.*maxClockSkewMs)/);
+  expect(remarksOf({ system: './mine.ts' })).toContain('maxClockSkewMs');
 });
 
 it('the terminal and the reports of a campaign and its run state the skew', { tags: ['long'] }, async () => {
@@ -83,5 +95,6 @@ it('the terminal and the reports of a campaign and its run state the skew', { ta
     readFileSync(path, 'utf8'),
   );
   expect(pages.length).toBeGreaterThanOrEqual(2);
-  for (const text of [stdout, ...pages]) expect(text).toMatch(/Clocks were skewed.*(?:ahead|behind).*maxClockSkewMs/);
+  for (const text of [stdout, ...pages])
+    expect(text).toMatch(/Clocks were skewed.*(?:ahead|behind).*need not be the cause/);
 });
