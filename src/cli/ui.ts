@@ -43,6 +43,9 @@ export function uiCommand(): Command {
     });
 }
 
+const publishingNote =
+  'the pages may quote source lines, logs and data of the tested system. Clew has masked the secrets that it found, but can miss one.';
+
 async function writeFiles(store: string, folder: string): Promise<void> {
   const { exportStore } = await import('./ui/export.ts');
   const line = liveLine(onStderr());
@@ -56,6 +59,7 @@ async function writeFiles(store: string, folder: string): Promise<void> {
     (text) => stderr.write(`${text}\n`),
   ).finally(() => line.end());
   stdout.write(`${shortPath(join(resolve(folder), 'index.html'))}  ${count(written, 'run')}\n`);
+  stderr.write(`note: ${publishingNote}\n`);
 }
 
 function parsePort(text: string): number {

@@ -210,7 +210,7 @@ async function readTail(path: string): Promise<readonly string[]> {
     .slice(-tailLines);
 }
 
-async function readLogs(directory: string, nodes: readonly string[]): Promise<NodeLog[]> {
+export async function readLogs(directory: string, nodes: readonly string[]): Promise<NodeLog[]> {
   const logs: NodeLog[] = [];
   for (const node of nodes) {
     const path = nodeLogFile(directory, node);

@@ -115,7 +115,9 @@ it('summaries for CI have no secret, also when they are rendered again', async (
 });
 
 it('an exported site has no secret', async () => {
-  expect((await run('ui --export site')).code).toBe(0);
+  const exported = await run('ui --export site');
+  expect(exported.code).toBe(0);
+  expect(exported.stderr).toMatch(/may quote source lines.*masked the secrets/);
   const files = filesBelow(at('site'));
   expect(leaksIn(files.filter((path) => !path.endsWith('clew.js')))).toEqual([]);
   expect(files.filter((path) => path.endsWith('part-0.js')).map(textOf)).toContainEqual(

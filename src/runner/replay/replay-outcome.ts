@@ -5,9 +5,10 @@ import { packageVersion } from '../../core/package.ts';
 import { outOfMemory } from '../../core/printed.ts';
 import { withoutCause, withoutSubclass } from '../../core/subclass.ts';
 import type { AnyHistory } from '../../history/compact-history.ts';
+import { listed } from '../../history/format.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
-import { readCompactRun, type CompactRun, type RunData } from '../../store/read.ts';
+import { readCompactRun, readLogs, type CompactRun, type RunData } from '../../store/read.ts';
 import { earlierNames } from '../../store/migrations/classes.ts';
 import type { RunSummary } from '../store/execute-and-store.ts';
 
@@ -36,6 +37,8 @@ export interface Replayed extends Pick<RunSummary, 'hash' | 'valid'> {
   readonly failures: readonly string[];
   /** The settings that the user has changed, in words. */
   readonly changes?: string | null;
+  /** The nodes whose logs end differently from those of the earlier run. */
+  readonly otherLogs?: readonly string[];
 }
 
 /** An interrupted run is replayed to its end, so only its failure can be compared. */
@@ -73,10 +76,12 @@ export function outcomeOf(recorded: Recorded, replayed: Replayed): ReplayOutcome
 function comparison(recorded: Recorded, replayed: Replayed): ReplayOutcome | null {
   // One run does not show whether the cause is the same.
   const failure = recorded.failure === undefined ? undefined : withoutCause(recorded.failure);
-  const { hash, valid, failures, changes = null } = replayed;
+  const { hash, valid, failures, changes = null, otherLogs = [] } = replayed;
   const isCompared = recorded.hash !== null && hash !== null;
-  if (isCompared && hash === recorded.hash)
-    return { kind: 'exact', same: true, sentence: `the same run, event by event: hash ${hash}` };
+  if (isCompared && hash === recorded.hash) {
+    const logs = otherLogs.length === 0 ? '' : `; the hash does not cover logs, which differ on ${listed(otherLogs)}`;
+    return { kind: 'exact', same: true, sentence: `the same run, event by event: hash ${hash}${logs}` };
+  }
   if (!isCompared && failure === undefined) return null;
   const same = isCompared ? false : null;
   const cause = failures.includes(`crashes: ${outOfMemory}`)
@@ -112,6 +117,14 @@ function comparison(recorded: Recorded, replayed: Replayed): ReplayOutcome | nul
   return { kind: 'pass', same: false, sentence };
 }
 
+/** Compares only the ends of the logs that both runs have stored. */
+async function nodesWithOtherLogs({ logs, test }: RunData | CompactRun, directory: string): Promise<readonly string[]> {
+  const replayed = await readLogs(directory, test.nodes);
+  return replayed
+    .filter(({ node, tail }) => logs.some((log) => log.node === node && !isDeepStrictEqual(log.tail, tail)))
+    .map(({ node }) => node);
+}
+
 /** The closest outcome among the replays of a run. */
 export async function compareReplay(
   original: RunData | CompactRun | null,
@@ -125,7 +138,9 @@ export async function compareReplay(
     const needsHistory = recorded.history !== null && hash !== null && hash !== recorded.hash;
     const data = needsHistory ? (lost?.data ?? (await readCompactRun(directory, { keepTrace: () => false }))) : null;
     const classes = failures.flatMap((one) => [one.failure, ...earlierNames(one)]);
-    all.push(outcomeOf(recorded, { hash, valid, failures: classes, history: data?.history ?? [], changes }));
+    const isExact = original !== null && hash !== null && hash === recorded.hash && lost === undefined;
+    const otherLogs = isExact ? await nodesWithOtherLogs(original, directory) : [];
+    all.push(outcomeOf(recorded, { hash, valid, failures: classes, history: data?.history ?? [], changes, otherLogs }));
   }
   const closest = kinds.map((kind) => all.filter((one) => one?.kind === kind)).find(({ length }) => length > 0) ?? [];
   const [first = null] = closest;

@@ -6,7 +6,8 @@ import { compareReplay } from '../../../src/runner/replay/replay-outcome.ts';
 import { checkPlan, storedPlan, toItsEnd } from '../../../src/runner/replay/replay.ts';
 import { replayWithStop, type Moment } from '../../../src/runner/replay/stopped-replay.ts';
 import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
-import { runFile } from '../../../src/store/layout.ts';
+import { nodeLogFile, runFile } from '../../../src/store/layout.ts';
+import { readRun } from '../../../src/store/read.ts';
 import { unpackRun } from '../../reports/stored-runs.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { scriptedPlan } from '../scripted-cluster.ts';
@@ -67,6 +68,16 @@ it('a plan is refused if its system now needs other servers', async () => {
   await expect(checkPlan({ ...plan, needs: ['redis'] }, 'run')).rejects.toThrow(
     'it now needs nothing, but the run was recorded with redis',
   );
+});
+
+it('an exact replay says which logs differ', async () => {
+  const directory = unpackRun('server-crash', folder);
+  const original = await readRun(directory);
+  const runs = [{ hash: original.results?.hash, valid: false, directory }];
+  const sentence = async () => (await compareReplay(original, plan, runs as never, null))?.sentence;
+  expect(await sentence()).toMatch(/^the same run, event by event: hash \w+$/);
+  writeFileSync(nodeLogFile(directory, 'n1'), 'another line\n');
+  expect(await sentence()).toMatch(/^the same run.*logs, which differ on n1$/);
 });
 
 it('several replays report the closest outcome, and how often it came', async () => {
