@@ -1,7 +1,7 @@
 /** A root file system of Debian's testing suite, which has newer engines and a newer kernel than its stable ones. */
 
 import { hash } from 'node:crypto';
-import { existsSync, renameSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { userCache } from '../../src/core/cache-folders.ts';
@@ -25,7 +25,10 @@ const unpackKernel = `
 
 /** It is built once, and stays in the user's cache. */
 export async function debianRoot(): Promise<string> {
-  const root = join(userCache(), `debian-${suite}-${hash('sha256', packages.join()).slice(0, 8)}`);
+  const root = join(
+    userCache(),
+    `debian-${suite}-${hash('sha256', [...packages, process.version].join()).slice(0, 8)}`,
+  );
   if (existsSync(root)) return root;
   const draft = `${root}.draft`;
   rmSync(draft, { recursive: true, force: true });
@@ -48,6 +51,8 @@ export async function debianRoot(): Promise<string> {
     draft,
     ...mirrors.slice(0, 1),
   ]);
+  // Debian's own Node.js is too old for Clew.
+  copyFileSync(process.execPath, join(draft, 'usr/bin/node'));
   renameSync(draft, root);
   return root;
 }

@@ -33,7 +33,7 @@ export async function bootMachine(engine: string) {
   mkdirSync(shared);
   await execa('chmod', ['777', shared]);
   const env = {
-    PATH: '/clew/node_modules/.bin:/usr/sbin:/usr/bin',
+    PATH: '/usr/sbin:/usr/bin',
     DOCKER_HOST: 'unix:///shared/engine.sock',
     HOME: '/root',
   };

@@ -17,7 +17,7 @@ exec /busybox switch_root /root /bin/bash /job/main.sh
 `;
 
 const mainOf = (script: string): string => `
-export PATH=/clew/node_modules/.bin:/usr/sbin:/usr/bin HOME=/root NODE_OPTIONS=--conditions=clew-source
+export PATH=/usr/sbin:/usr/bin HOME=/root NODE_OPTIONS=--conditions=clew-source
 mount -t proc proc /proc; mount -t sysfs sys /sys; mount -t tmpfs run /run; ln -s /proc/self/fd /dev/fd
 cd /clew
 { ${script}
