@@ -62,11 +62,11 @@ import { explainAssumption, explainBreach } from '../transactions/list-explanati
 import { listGraph, type ListGraph } from '../transactions/list-graph.ts';
 import { allows, listLevels } from '../transactions/list-levels.ts';
 import { isTransaction } from '../models/micro-operations.ts';
-import { explainNoOrder } from '../transactions/register-explanations.ts';
+import { explainNoOrder, failAlone } from '../transactions/register-explanations.ts';
 import { describeAssumptions, namedVersions, type Assumptions } from '../transactions/assumptions.ts';
 import { versionsOf } from '../transactions/versions.ts';
 import { namedAppends, wrongAssumption } from '../transactions/list-assumptions.ts';
-import { decideLevels } from '../transactions/register-levels.ts';
+import { decideLevels, type RegisterHistory } from '../transactions/register-levels.ts';
 import { excerptAround } from '../transactions/sources/excerpt.ts';
 import { rowHistory } from '../transactions/sources/row-history.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
@@ -880,8 +880,9 @@ function placeTransactions(columns: HistoryColumns, options: Resolved, board: Bo
   const history = relations === null || accesses === null || isSkipped ? null : { relations, accesses };
   const sentences: Pick<SpectrumVerdict, 'assumed'> =
     history === null ? {} : assumed(assumptions, () => namedVersions(history.relations, versionsOf(history.relations)));
+  const alone: RegisterHistory['failAlone'] = (among, level) => failAlone(analysis, among, level, init, budget);
   const decided = (some: readonly RegisterLevel[], given: Assumptions = {}) =>
-    history === null ? null : decideLevels({ ...history, assumptions: given }, some, budget);
+    history === null ? null : decideLevels({ ...history, assumptions: given, failAlone: alone }, some, budget);
   const answers = decided(levels, assumptions);
   /** Decides the failed levels again without the assumptions. If one still fails, its explanation omits them. */
   const plain =

@@ -4,6 +4,7 @@
  */
 
 import { columnsOf } from '../../src/history/columns-builder.ts';
+import type { HistoryColumns } from '../../src/history/columns.ts';
 import { canonical, formatValue } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import type { Deadline } from '../budget.ts';
@@ -30,7 +31,7 @@ import { assumedCycle, describeAssumed, assumedOrders, writersOfBoth, type Assum
 import { argumentOf, type ArgumentStep } from './register-argument.ts';
 import { decideLevels, rulesOf } from './register-levels.ts';
 import type { RegisterLevel } from './levels.ts';
-import { transactionAnalysis } from './transactions.ts';
+import { transactionAnalysis, type TransactionAnalysis } from './transactions.ts';
 import { versionsOf, type Versions } from './versions.ts';
 import { initOfKey, type Init } from '../models/init.ts';
 
@@ -213,6 +214,60 @@ interface Smallest extends SubHistory {
   readonly leftOut: number;
 }
 
+type Failing = Omit<Smallest, 'minimal' | 'leftOut'>;
+
+/** Drops reads of other transactions' writes. Without its writer, such a read would be wrong for another reason. */
+function withoutOutsideReads(columns: HistoryColumns, all: readonly Piece[], init: Init): readonly Piece[] {
+  const accessesOf = (piece: Piece) => accessesOfPiece(columns, piece);
+  const written = new Set(
+    all.flatMap(accessesOf).flatMap(([f, key, value]) => (f === 'w' ? [`${keyText(key)} ${canonical(value)}`] : [])),
+  );
+  return all.filter((piece) =>
+    accessesOf(piece).every(
+      ([f, key, value]) =>
+        f === 'w' ||
+        canonical(value) === canonical(initOfKey(init, keyText(key))) ||
+        written.has(`${keyText(key)} ${canonical(value)}`),
+    ),
+  );
+}
+
+/** The history of these pieces if it has no order at this level, and false if it has one. */
+function failureOf(
+  columns: HistoryColumns,
+  pieces: readonly Piece[],
+  level: RegisterLevel,
+  init: Init,
+  time: Deadline,
+  assumptions: Assumptions = {},
+): Failing | false | 'unknown' {
+  const part = historyOfPieces(columns, [...new Set(pieces.map(({ row }) => row))], pieces);
+  const { relations, accesses, isWrong } = transactionAnalysis(columnsOf(part.operations), init);
+  if (relations === null || accesses === null || isWrong) return false;
+  const valid = decideLevels({ relations, accesses, assumptions }, [level], time).get(level)?.valid;
+  return valid === false ? { ...part, relations } : valid === 'unknown' && valid;
+}
+
+/**
+ * Whether a few transactions have no order even without all others. Then the whole history has none, since a valid order
+ * stays valid for any subset without its reads from outside.
+ */
+export function failAlone(
+  analysis: TransactionAnalysis,
+  among: readonly number[],
+  level: RegisterLevel,
+  init: Init,
+  time: Deadline,
+): boolean {
+  // An excerpt does not know which times were equal, or which of two equal writes a read has returned.
+  if (among.length > transactionsMax || rulesOf(level).order === 'real-time' || analysis.ambiguity !== null)
+    return false;
+  const columns = analysis.describable()?.columns;
+  if (columns === undefined) return false;
+  const pieces = withoutOutsideReads(columns, piecesOf(columns, among).all, init);
+  return typeof failureOf(columns, pieces, level, init, time) === 'object';
+}
+
 /**
  * Null if these transactions have a valid order once their reads of other transactions are dropped, or if time ran out.
  */
@@ -225,27 +280,13 @@ function smallestOf(
   assumptions: Assumptions,
 ): Smallest | null {
   const { all, supported } = piecesOf(columns, among);
-  const accessesOf = (piece: Piece) => accessesOfPiece(columns, piece);
-  const written = new Set(
-    all.flatMap(accessesOf).flatMap(([f, key, value]) => (f === 'w' ? [`${keyText(key)} ${canonical(value)}`] : [])),
-  );
-  // Drops reads of other transactions' writes. Without its writer, such a read would be wrong for another reason.
-  const own = all.filter((piece) =>
-    accessesOf(piece).every(
-      ([f, key, value]) =>
-        f === 'w' ||
-        canonical(value) === canonical(initOfKey(init, keyText(key))) ||
-        written.has(`${keyText(key)} ${canonical(value)}`),
-    ),
-  );
-  const failing: Omit<Smallest, 'minimal' | 'leftOut'>[] = [];
+  const own = withoutOutsideReads(columns, all, init);
+  const failing: Failing[] = [];
   const fails = (pieces: readonly Piece[]): boolean | 'unknown' => {
-    const part = historyOfPieces(columns, [...new Set(pieces.map(({ row }) => row))], pieces);
-    const { relations, accesses, isWrong } = transactionAnalysis(columnsOf(part.operations), init);
-    if (relations === null || accesses === null || isWrong) return false;
-    const valid = decideLevels({ relations, accesses, assumptions }, [level], { now, deadline }).get(level)?.valid;
-    if (valid === false) failing.push({ ...part, relations });
-    return valid === 'unknown' ? valid : valid === false;
+    const failure = failureOf(columns, pieces, level, init, { now, deadline }, assumptions);
+    if (failure === false || failure === 'unknown') return failure;
+    failing.push(failure);
+    return true;
   };
   if (fails(own) !== true) return null;
   const byOperation = (pieces: readonly Piece[]) => [...Map.groupBy(pieces, ({ row }) => row).values()];

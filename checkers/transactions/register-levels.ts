@@ -50,6 +50,8 @@ export interface RegisterHistory {
   readonly relations: Relations;
   /** Constraints on the version order, in addition to those of the level. */
   readonly assumptions?: Assumptions;
+  /** Whether the transactions of these rows have no order even without all others. May be false if that is costly. */
+  failAlone?(among: readonly number[], level: RegisterLevel): boolean;
 }
 
 /** The search steps that a level gets in its first attempt: a base amount, plus some for each transaction. */
@@ -97,6 +99,11 @@ export function decideLevels(
     for (const other of registerLevels) {
       const follows = answer.valid === true ? implies(level, other) : answer.valid === false && implies(other, level);
       if (follows && isOpen(other)) answers.set(other, answer);
+    }
+    // Most violations of a strong level also violate the weaker ones, which then need no search of the whole history.
+    for (const other of requested) {
+      if (answer.valid === false && isOpen(other) && history.failAlone?.(answer.among, other))
+        answers.set(other, answer);
     }
   };
   const steps = fewSteps(relations);

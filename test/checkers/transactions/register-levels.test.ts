@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
+import { registerLevels } from '../../../checkers/transactions/levels.ts';
+import { failAlone } from '../../../checkers/transactions/register-explanations.ts';
+import { decideLevels } from '../../../checkers/transactions/register-levels.ts';
+import { transactionAnalysis } from '../../../checkers/transactions/transactions.ts';
+import { columnsOf } from '../../../src/history/columns-builder.ts';
+import { isIsolated } from './isolation-definitions.ts';
 import { random } from '../../../src/core/random.ts';
 import { rounds } from '../rounds.ts';
-import { judgeIsolation, levelsOf, ofPlaces, ofStore } from './isolation-trial.ts';
+import { judgeIsolation, levelsOf, ofPasts, ofPlaces, ofSnapshots, ofStore } from './isolation-trial.ts';
 
 test('on random histories the isolation levels match the definitions', { tags: ['long'] }, () => {
   const statistics = judgeIsolation(rounds(2000), 'isolation');
@@ -45,4 +51,42 @@ test('the history of a multi-site store has parallel snapshot isolation, and usu
     if (answers.get('snapshot-isolation') === true) hasSnapshots++;
   }
   expect(hasSnapshots).toBeLessThan(rounds(80));
+});
+
+const unlimited = { now: () => 0, deadline: Infinity };
+
+test('transactions that fail alone are part of no valid history', () => {
+  let failing = 0;
+  for (let seed = 0; seed < 300; seed++) {
+    const of = random(seed, 'alone');
+    const history = seed % 2 === 0 ? ofSnapshots(of) : ofPasts(of);
+    const analysis = transactionAnalysis(columnsOf(history));
+    const among = Array.from(analysis.relations.row)
+      .filter(() => of.next() < 0.8)
+      .sort((a, b) => a - b);
+    for (const level of registerLevels.filter((one) => failAlone(analysis, among, one, null, unlimited))) {
+      failing++;
+      expect([seed, level, isIsolated(level, history)]).toEqual([seed, level, false]);
+    }
+  }
+  expect(failing).toBeGreaterThan(50);
+});
+
+test('the search of a strong level decides a weaker one only if its violation is one there too', () => {
+  const answersTo = (...transactions) => {
+    const events = transactions.flatMap((value, process) =>
+      ['invoke', 'ok'].map((type) => ({ process, type, f: 'txn', value })),
+    );
+    const analysis = transactionAnalysis(columnsOf(events.map((event, index) => ({ ...event, index, time: index }))));
+    const alone = (among, level) => failAlone(analysis, among, level, null, unlimited);
+    const levels = ['strong-snapshot-isolation', 'snapshot-isolation'] as const;
+    return [...decideLevels({ ...analysis, failAlone: alone }, levels, unlimited).values()];
+  };
+  const read = ['r', 'x', null];
+
+  const [strong, weak] = answersTo([read, ['w', 'x', 1]], [read, ['w', 'x', 2]]);
+  expect(strong.valid).toBe(false);
+  expect(weak).toBe(strong);
+
+  expect(answersTo([['w', 'x', 1]], [read]).map(({ valid }) => valid)).toEqual([false, true]);
 });
