@@ -7,33 +7,19 @@
  * same history in fastlin's format.
  */
 
-import { containerHistory, valueLimit, type Container, type ContainerCall } from './lib/container-histories.ts';
+import {
+  asEvents,
+  containerHistory,
+  nameOf,
+  valueLimit,
+  type Container,
+  type ContainerCall,
+} from './lib/container-histories.ts';
 import { benchmark, type BenchRow } from './lib/side-by-side.ts';
 
-/** Clew and fastlin both know these names of the operations. */
-const containers = {
-  'fifo-queue': { tag: 'queue', insert: 'enq', remove: 'deq' },
-  stack: { tag: 'stack', insert: 'push', remove: 'pop' },
-  'priority-queue': { tag: 'priorityqueue', insert: 'insert', remove: 'poll' },
-} as const;
+const fastlinTags = { 'fifo-queue': 'queue', stack: 'stack', 'priority-queue': 'priorityqueue' } as const;
 
 type Format = (container: Container, calls: readonly ContainerCall[]) => readonly string[];
-
-const nameOf = (container: Container, { inserts }: ContainerCall): string =>
-  containers[container][inserts ? 'insert' : 'remove'];
-
-const asEvents: Format = (container, calls) =>
-  calls
-    .flatMap((call) => {
-      const { client: process, inserts, value, start, end } = call;
-      const f = nameOf(container, call);
-      return [
-        { process, type: 'invoke', f, value: inserts ? value : null, time: start },
-        { process, type: 'ok', f, value, time: end },
-      ];
-    })
-    .sort((a, b) => a.time - b.time)
-    .map((event, index) => JSON.stringify({ index, ...event }));
 
 const asTable: Format = (container, calls) => [
   'client,op,value,start,end',
@@ -47,7 +33,7 @@ const forFastlin: Format = (container, calls) => {
     return container === 'priority-queue' ? valueLimit - value : value;
   };
   const lines = calls.map((call) => [nameOf(container, call), valueOf(call), call.start, call.end].join(' '));
-  return [`# ${containers[container].tag}`, ...lines];
+  return [`# ${fastlinTags[container]}`, ...lines];
 };
 
 function rowsOf([operations = '500000']: readonly string[]): readonly BenchRow[] {
@@ -62,7 +48,7 @@ function rowsOf([operations = '500000']: readonly string[]): readonly BenchRow[]
       valid: !isReordered,
     };
   };
-  return (Object.keys(containers) as Container[]).flatMap((container) => [
+  return (Object.keys(fastlinTags) as Container[]).flatMap((container) => [
     row(container, 'valid', asEvents, false),
     row(container, 'valid, from CSV', asTable, false),
     row(container, 'one violation', asEvents, true),

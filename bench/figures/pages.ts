@@ -16,6 +16,7 @@ import {
   ownModels,
   smallHistories,
   transactions,
+  violations,
 } from './timings.ts';
 
 /** In the order of measuring. A name is also that of the question's marks in its page. */
@@ -30,6 +31,7 @@ export const questions: Readonly<Record<string, Question>> = {
   installed,
   'data-checkers': dataCheckers,
   transactions,
+  violations,
   campaign,
   isolation,
 };

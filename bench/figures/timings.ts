@@ -30,6 +30,11 @@ export const transactions = {
   ...benchmarkQuestion('registers --transactions 1000000', ['--transactions', '100']),
   ...inManual,
 };
+/** Take a new seed after tuning the explanations on this one. */
+export const violations = {
+  ...benchmarkQuestion('violations --seed 8201', ['--events', '10000', '--rounds', '1', '--only', 'stack']),
+  ...inManual,
+};
 export const installed = benchmarkQuestion('small --installed', ['--rounds', '1']);
 export const campaign = { ...benchmarkQuestion('campaign --seeds 300 --rounds 1', ['--seeds', '2']), ...inManual };
 export const isolation = benchmarkQuestion('isolation --seconds 3', ['--only', 'postgres serializable']);

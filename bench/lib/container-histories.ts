@@ -81,3 +81,22 @@ export function containerHistory(shape: ContainerShape): readonly ContainerCall[
   if (mustReorder) throw new RangeError(`${operations} operations are too few for a violation`);
   return calls;
 }
+
+/** Clew and fastlin both know these names of an insertion and a removal. */
+const names = { 'fifo-queue': ['enq', 'deq'], stack: ['push', 'pop'], 'priority-queue': ['insert', 'poll'] } as const;
+
+export const nameOf = (container: Container, { inserts }: ContainerCall): string => names[container][inserts ? 0 : 1];
+
+/** The history as JSON lines, without line ends. */
+export const asEvents = (container: Container, calls: readonly ContainerCall[]): readonly string[] =>
+  calls
+    .flatMap((call) => {
+      const { client: process, inserts, value, start, end } = call;
+      const f = nameOf(container, call);
+      return [
+        { process, type: 'invoke', f, value: inserts ? value : null, time: start },
+        { process, type: 'ok', f, value, time: end },
+      ];
+    })
+    .sort((a, b) => a.time - b.time)
+    .map((event, index) => JSON.stringify({ index, ...event }));

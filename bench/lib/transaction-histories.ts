@@ -9,6 +9,7 @@ interface Shape {
   readonly isSnapshot: boolean;
   /** The same transactions with a write for each append. A read returns the last element. */
   readonly onRegisters?: boolean;
+  readonly seed?: number;
 }
 
 interface Running {
@@ -18,8 +19,8 @@ interface Running {
 }
 
 /** Ten clients, ten keys in use at a time, one to four reads and appends a transaction, 40 appends a key. */
-export function history({ transactions, isSnapshot, onRegisters = false }: Shape): Buffer {
-  const draw = random(1, 'transactions on lists');
+export function history({ transactions, isSnapshot, onRegisters = false, seed = 1 }: Shape): Buffer {
+  const draw = random(seed, 'transactions on lists');
   const clients = 10;
   const appendsMax = 40;
   const lists = new Map<number, readonly number[]>();

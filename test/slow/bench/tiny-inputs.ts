@@ -50,6 +50,7 @@ export const tinyInputs: Readonly<Record<string, TinyInput>> = {
   },
   'own-models': { args: '--only "stack, 1,000"', prints: /operations, stale \| 1 \| 1 \| 1 \| 0 / },
   published: { args: 'mysql-lost-update --attempts 1 --safe-runs 0 --results $OUT', prints: /MariaDB \d.*\d of 1/ },
+  violations: { args: '--events 10000 --rounds 1', prints: /lists, snapshot-isolation \|.*×\d/ },
   registers: { args: '--transactions 100', prints: /write skew \| 100 \| \d/ },
   'run-cost': {
     args: '". raft" ". raft --nodes 3" --seeds 2 --first-seeds 1,101',
