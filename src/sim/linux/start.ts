@@ -30,6 +30,8 @@ import { serveNames } from './net/name-server.ts';
 export interface LinuxCommand extends Command {
   /** The executable. */
   readonly path: string;
+  /** Other executables that it may start, whose installations it has to see. */
+  readonly tools?: readonly string[];
   readonly uid: number;
   /** All processes of its container end with it. */
   readonly isMain?: boolean;
@@ -160,7 +162,7 @@ const pathsIn = ({ argv, env }: Command): readonly string[] =>
   [...argv, ...Object.values(env)].flatMap((text) => text.match(/(?<=^|[\s=:,])\/[^\s:,*]*[^\s:,*/]/g) ?? []);
 
 export function startLinux(world: World, host: Host, command: LinuxCommand, parent: Parent): LinuxProgram {
-  showInstallation(host.disk, command.path);
+  for (const program of [command.path, ...(command.tools ?? [])]) showInstallation(host.disk, program);
   for (const path of pathsIn(command)) showReal(host.disk, path);
   const machine = machines.get(host) ?? boot(world, host, command, parent);
   const { scheduler, programs } = machine;

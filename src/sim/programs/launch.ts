@@ -1,6 +1,7 @@
 /** Turns a command line into a process on a simulated machine, for each kind of program in `kinds.ts`. */
 
-import { basename, dirname, isAbsolute } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { basename, dirname, isAbsolute, resolve } from 'node:path';
 import { innerName, type Inner, type Program } from '../../definitions/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import { builtForm, foldersOfBuild } from '../../cluster/go/build.ts';
@@ -101,8 +102,11 @@ export async function launchLinux(
   // Not the real PATH: it differs between shells, and its length alone would change the run.
   const named = find(['folders'], () => foldersMatching(paths));
   const folders = [...(isAbsolute(path) ? [dirname(path)] : []), ...named, ...systemFolders];
-  const env = { PATH: [...new Set(folders)].join(':'), HOME: '/root', LANG: 'C.UTF-8', ...own };
-  const start = { path, argv: command, env, uid: unprivileged ? nobody : 0 };
+  const words = own['PATH'] === undefined ? wordsOfShell(command) : [];
+  const tools = words.length === 0 ? [] : find(['tools', path, words], () => usersTools(words, paths, folders));
+  const searched = [...new Set([...tools.map((tool) => dirname(tool)), ...folders])];
+  const env = { PATH: searched.join(':'), HOME: '/root', LANG: 'C.UTF-8', ...own };
+  const start = { path, tools, argv: command, env, uid: unprivileged ? nobody : 0 };
   const begin = (directory: string, parent: Parent, streams: Pick<LinuxCommand, 'hasInput' | 'output'> = {}) =>
     startLinux(world, host, { ...start, ...streams, directory }, parent);
   return { name: basename(path), folder: cwd, begin };
@@ -111,6 +115,27 @@ export async function launchLinux(
 /** The executable of a native program; none if it is not installed. A relative path begins at its working directory. */
 const nativePath = ({ command: [name = ''], env }: Program, paths: readonly string[]): readonly string[] =>
   name.includes('/') ? [name] : [findTool(name, env?.['PATH'] ?? searchPath({ paths })) ?? []].flat();
+
+/** The words of a command such as `sh -c 'exec java Main'` that may name a program. */
+function wordsOfShell([program = '', ...args]: readonly string[]): readonly string[] {
+  const option = /^(?:ba|da|k|z)?sh$/.test(basename(program))
+    ? args.findIndex((one) => /^-[a-z]*c[a-z]*$/.test(one))
+    : -1;
+  const words = option < 0 ? [] : (args[option + 1] ?? '').split(/[\s;&|()`'"]+/);
+  return [...new Set(words)].filter((word) => /^\w[\w.+-]*$/.test(word));
+}
+
+/** The programs of these names that a real node would run and that `folders` lack or hide, in the order of the user's PATH. */
+function usersTools(names: readonly string[], paths: readonly string[], folders: readonly string[]): readonly string[] {
+  const real = searchPath({ paths });
+  const tools = names.flatMap((name) => {
+    const [wanted, found] = [findTool(name, real), findTool(name, folders.join(':'))];
+    if (wanted === null || !isAbsolute(wanted)) return [];
+    return found !== null && realpathSync(found) === realpathSync(wanted) ? [] : wanted;
+  });
+  const order = real.split(':').map((folder) => resolve(folder));
+  return tools.toSorted((a, b) => order.indexOf(dirname(a)) - order.indexOf(dirname(b)));
+}
 
 export async function launchScript(context: LaunchContext, requested: Program): Promise<Launch> {
   const { world, host, module, sidecar } = context;

@@ -1,13 +1,15 @@
 // @module-tag long
 
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { normalize } from '../../../src/definitions/definition.ts';
+import { temporaryFolder } from '../../temporary-folder.ts';
 import { canSimulate } from './compile.ts';
 import { system } from './shells.ts';
 import { withoutCheck } from '../../../src/runner/plan/rules.ts';
@@ -48,6 +50,20 @@ describe.runIf(canSimulate)('native programs with roles', () => {
     // The second command needs the file that the first has left there.
     const { printed } = await run(1, { folder: '/var/lib' });
     expect(printed['keeper1']?.[0]).toMatch(/^id \d+ \d+$/);
+  });
+});
+
+describe.runIf(canSimulate)('the command of a shell', () => {
+  const prefix = temporaryFolder('tool');
+
+  it("runs the program on the user's PATH in place of the system's, and that sees its installation", async () => {
+    mkdirSync(join(prefix, 'bin'));
+    writeFileSync(join(prefix, 'release'), 'my own\n');
+    writeFileSync(join(prefix, 'bin/uname'), `#!/bin/sh\ncat ${prefix}/release\n`, { mode: 0o755 });
+    vi.stubEnv('PATH', `${prefix}/bin:${process.env['PATH']}`);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { printed } = await run(1, { tool: 'env A=1 uname' });
+    expect(printed['reader1']?.[0]).toBe('my own');
   });
 });
 

@@ -11,7 +11,7 @@ export const system = defineSystem({
   survives: ['power'],
   files: () => ({ greeting: 'id' }),
   ready: () => Promise.resolve(),
-  run: () => sh('read id < id; echo "$id"; sleep 1000'),
+  run: ({ settings: { tool = ':' } }) => sh(`${tool as string}; read id < id; echo "$id"; sleep 1000`),
   roles: {
     keeper: {
       hasClients: false,

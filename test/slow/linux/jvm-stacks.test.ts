@@ -13,7 +13,6 @@ const folder = temporaryFolder('jvm-stacks');
 it('a JVM names its deadlock although its output is redirected, and keeps its hash and verdict', async ({ skip }) => {
   skip(!canSimulate || findTool('javac') === null, 'it needs a JDK, on Linux');
   execFileSync('javac', ['-d', folder, join(import.meta.dirname, 'Deadlock.java')]);
-  // The shell's own folder leads its PATH, and may have an older Java than the one that belongs to `javac`.
   const java = `exec ${findTool('java')} -Xmx32m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$0" Deadlock $1 > out`;
   const { stdout, run, unobserved } = await stuckRun(folder, ['sh', '-c', java, folder]);
   expect(stdout).toMatch(/deadlock: waits for a lock that "compactor" holds\n +Deadlock\.append \(Deadlock\.java:22\)/);
