@@ -22,6 +22,10 @@ const transientErrors = [
 const isTransient = (message: string): boolean =>
   !message.includes('getting credentials') && transientErrors.some((pattern) => pattern.test(message));
 
+/** The API server no longer takes the user's token, or a plugin can't get a new one. */
+const isLoginError = (message: string): boolean =>
+  /getting credentials|You must be logged in to the server|^Error from server \(Unauthorized\)/m.test(message);
+
 /** Whether authorization or an admission policy has said no. Any other error says nothing about what is allowed. */
 export const isRefusal = (thrown: unknown): boolean =>
   /^Error from server \(Forbidden\)|\bis forbidden: |\bdenied (the )?request/m.test(messageOf(thrown));
@@ -45,6 +49,8 @@ export async function currentContext(): Promise<string | null> {
 export class Kubectl {
   readonly context: string | null;
   readonly namespace: string;
+  /** The message of a login that has failed since the last call that succeeded. */
+  loginError: string | null = null;
 
   constructor(context: string | null, namespace: string) {
     this.context = context;
@@ -71,10 +77,14 @@ export class Kubectl {
     for (let tries = 0; ; tries++) {
       // Detached, since the healing after a Ctrl-C still needs it.
       const result = await execa(program, all, { input, timeout: timeoutMs, detached: true, reject: false });
-      if (!result.failed) return result.stdout;
+      if (!result.failed) {
+        this.loginError = null;
+        return result.stdout;
+      }
       const printed = result.stderr.trim() || result.stdout.trim();
       const ending = result.timedOut || printed === '' ? (result.shortMessage ?? 'kubectl has failed') : '';
       const message = `${printed}\n${ending}`.trim();
+      if (isLoginError(message)) this.loginError = message;
       const pauseMs = retries.pausesMs[tries];
       if (pauseMs === undefined || performance.now() > deadline || !isTransient(message)) throw new RunError(message);
       await sleep(pauseMs);
@@ -93,7 +103,10 @@ export class Kubectl {
     child.stderr.setEncoding('utf8').on('data', (chunk: string) => (errors = (errors + chunk).slice(-500)));
     const ended = new Promise<string>((resolve) => {
       child.on('error', (error) => resolve(messageOf(error)));
-      child.on('close', () => resolve(errors.trim()));
+      child.on('close', () => {
+        if (isLoginError(errors)) this.loginError = errors.trim();
+        resolve(errors.trim());
+      });
     });
     return { ended, stop: () => void child.stdin.end() };
   }

@@ -6,7 +6,7 @@ import type { NodeId } from '../../definitions/protocol.ts';
 import type { ServerSystem } from '../../definitions/server.ts';
 import { RunError } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
-import type { ServerOptions } from '../cluster.ts';
+import type { Doubt, ServerOptions } from '../cluster.ts';
 import type { Listener, Platform, ServerMachines } from '../machines/platform.ts';
 import type { Driver } from '../servers/calls.ts';
 import { localClients } from '../ssh/clients.ts';
@@ -55,6 +55,14 @@ function holdingLines(listener: Listener): Listener & { release(): void } {
       held = null;
     },
   };
+}
+
+/** Open connections outlast a login, so the test goes on. But it may have missed exits and log lines, and left faults behind. */
+function loginDoubts({ servers, operator }: PodSelection): readonly Doubt[] {
+  const error = servers.kubectl.loginError ?? operator?.kubectl.loginError ?? null;
+  if (error === null) return [];
+  const reason = `the login of kubectl stopped working during the test, so Clew could not follow the pods; log in again (${error.replaceAll('\n', ' ')})`;
+  return [{ name: 'pods', reason }];
 }
 
 class PodPlatform implements Platform<ServerMachines> {
@@ -115,10 +123,14 @@ class PodPlatform implements Platform<ServerMachines> {
       ),
     );
     const lacksEvents = this.#selection.servers.missing.includes(eventsRule);
+    const selection = this.#selection;
     return {
       all,
       network,
       stop,
+      get doubts() {
+        return loginDoubts(selection);
+      },
       nodeAt: (host) => [...this.#slots].find(([, slot]) => slot === tunnels.slotAt(host))?.[0],
       notices: lacksEvents ? ['the logs will lack the events of the pods, since you may not watch events'] : [],
       startClients: async (...parts) => {

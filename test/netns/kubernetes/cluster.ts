@@ -24,6 +24,7 @@ const folder = tmpdir();
 const pods = new Set<StandInPod>();
 const watches = new Set<Socket>();
 const events: string[] = [];
+let hasLogin = true;
 const ignore = (): undefined => undefined;
 
 function publish(type: string, object: StandInPod): void {
@@ -89,6 +90,7 @@ async function respondRaw(verb: string, url: URL, socket: Socket): Promise<objec
 async function respond(words: readonly string[], socket: Socket): Promise<unknown> {
   const [verb = '', target = ''] = words.filter((word) => !word.startsWith('-'));
   if (verb === 'config') return 'stand-in';
+  if (!hasLogin) throw new Error('error: You must be logged in to the server (Unauthorized)');
   if (words.includes('--raw')) return respondRaw(verb, new URL(target, 'https://api'), socket);
   const pod = podNamed(target);
   socket.write('0');
@@ -130,8 +132,15 @@ function startMachine(): void {
   writeFileSync(join(folder, 'kubectl'), kubectl, { mode: 0o755 });
 }
 
+const isCut = ({ rules }: StandInPod): boolean => /set cut \{[^}]*elements/.test(rules);
+
+async function expireLogin(): Promise<void> {
+  while (![...pods].some(isCut)) await sleep(100);
+  hasLogin = false;
+  for (const watch of watches) watch.end();
+}
+
 async function killAgentsDuringFaults(): Promise<void> {
-  const isCut = ({ rules }: StandInPod): boolean => /set cut \{[^}]*elements/.test(rules);
   while (![...pods].some(({ isPaused }) => isPaused) || ![...pods].some(isCut)) await sleep(100);
   for (const pod of pods) pod.killAgents();
   events.push('killed the agents');
@@ -140,6 +149,7 @@ async function killAgentsDuringFaults(): Promise<void> {
 startMachine();
 await Promise.all([0, 1, 2].map((i) => createPod(`db-${i}`, i, setup)));
 if (setup.killsAgents === true) void killAgentsDuringFaults();
+if (setup.expiresLogin === true) void expireLogin();
 const env = { PATH: `${folder}:${process.env['PATH']}`, STAND_IN: join(folder, 'socket') };
 const { exitCode = null, all: output } = await execa(program, args, { env, all: true, reject: false });
 const leftovers = [...pods].flatMap(({ name, rules, isPaused }) => [

@@ -82,6 +82,12 @@ describe.concurrent('on pods', () => {
     expect(output).toContain('lost the connection to the pod db-');
   });
 
+  it('a test whose login expires has no verdict', async () => {
+    const { exitCode, output } = await test({ expiresLogin: true }, [cut], throughService, '--time-limit=6');
+    expect(exitCode, output).toBe(2);
+    expect(output).toMatch(/login of kubectl stopped working.*Unauthorized/s);
+  });
+
   it('a partition cuts the ports from 61000 on, at either end', async () => {
     const setup = { env: { PEER_PORT: '61616', PRIMARY: `${addressOf(0)}:61616` }, localPorts: '61000 64999' };
     const { exitCode, output, effects } = await test(setup, [cut]);

@@ -18,6 +18,8 @@ export interface Setup {
   readonly hasBackup?: boolean;
   /** All processes in the agents' containers get SIGKILL, once a pod is cut off and a server is paused. */
   readonly killsAgents?: boolean;
+  /** Once a pod is cut off, the watches end and the API server refuses the login. Other connections stay open. */
+  readonly expiresLogin?: boolean;
   /** What Node.js in the agents reports. The user may never read the machines. */
   readonly architecture?: string;
 }
