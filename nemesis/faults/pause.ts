@@ -54,20 +54,23 @@ export const pause: FaultKind = {
 
 interface Held {
   readonly node: NodeId;
+  /** Its program had exited, so nothing was paused. A restart may bring it back before the pause ends. */
+  readonly hadExited: boolean;
   readonly release: Release;
 }
 
 const hold = async (target: NemesisTarget, node: NodeId): Promise<Held> => ({
   node,
   release: await target.holdPaused(node),
+  hadExited: target.isUp?.(node) === false,
 });
 
-async function findSilence(target: NemesisTarget, node: NodeId): Promise<Finding> {
-  const isDown = (): boolean => ['dead', 'lost'].includes(target.state(node).status);
+async function findSilence(target: NemesisTarget, { node, hadExited }: Held): Promise<Finding> {
+  const isDown = (): boolean => ['dead', 'lost'].includes(target.state(node).status) || target.isUp?.(node) === false;
   const wasDown = isDown();
   const observation = await target.observe(node);
+  if (hadExited || wasDown || isDown()) return { effect: 'unknown', detail: 'was dead meanwhile' };
   if (observation !== null) return { effect: 'absent', detail: 'still answered while paused' };
-  if (wasDown || isDown()) return { effect: 'unknown', detail: 'was dead meanwhile' };
   const witness = await peerStillReceiving(target, node);
   if (witness !== null)
     return { effect: 'absent', detail: `did not respond while paused, but still sent messages to ${witness}` };
@@ -180,7 +183,7 @@ function measured(
   return {
     async observe() {
       held = await paused();
-      silences = await Promise.all(nodes.map((node) => findSilence(target, node)));
+      silences = await Promise.all(held.map((one) => findSilence(target, one)));
       return weighed(silences);
     },
     async undo() {

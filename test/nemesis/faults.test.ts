@@ -347,6 +347,18 @@ describe('an effect that another fault explains is not evidence', () => {
     expect(evidence).toEqual({ effect: 'unknown', detail: 'n1 was dead meanwhile' });
   });
 
+  test('a pause of a node that had crashed, and is restarted meanwhile', async () => {
+    const around = {
+      before: (_: FakeCluster, target: NemesisTarget) => void (target.isUp = () => false),
+      during(cluster: FakeCluster, target: NemesisTarget) {
+        target.isUp = () => true;
+        cluster.node('n1').status = 'running';
+      },
+    };
+    const { evidence } = await inflict('pause', { shape: 'one', nodes: ['n1'] }, around);
+    expect(evidence).toEqual({ effect: 'unknown', detail: 'n1 was dead meanwhile' });
+  });
+
   test('a pause of a node that exited by itself', async () => {
     const around = { during: (cluster: FakeCluster) => void (cluster.node('n1').status = 'dead') };
     unobserved((await inflict('pause', { shape: 'one', nodes: ['n1'] }, around)).evidence);
