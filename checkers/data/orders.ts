@@ -84,7 +84,7 @@ export const causalReverse: DataKind<'writes' | 'reads'> = {
     return { findings, doubt, counts: { writes: acknowledged.length, reads: reads.length } };
   },
   tested: 'reads',
-  untested: 'nothing was read',
+  untested: 'no read succeeded',
   summary: ({ writes, reads }) =>
     `${count(reads, 'read')} saw ${count(writes, 'acknowledged write')}, and none saw a write without the writes that precede it.`,
 };

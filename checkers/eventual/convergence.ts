@@ -242,7 +242,7 @@ function missing({ homeless, quietFrom }: Observations, unread: readonly (string
   const since =
     quietFrom.index < 0 ? '' : ` after operation ${quietFrom.index}, the last that updated or healed anything`;
   const [key] = unread;
-  if (key === undefined) return `nothing was read${since}`;
+  if (key === undefined) return `no read succeeded${since}`;
   const more = unread.length === 1 ? '' : `, nor were ${unread.length - 1} other keys`;
   return `${key ?? 'the value'} was not read at every node${since}${more}: there is nothing to compare`;
 }

@@ -84,7 +84,7 @@ export function verdictOnLevels<Evidence extends Pick<LevelsVerdict, 'reads'>>(
   const placed = isRight && timeBudgetMs >= placingMs ? { placed: place(timeBudgetMs / 10) } : undefined;
   const reads = Object.values(evidence.reads).reduce((sum, some) => sum + some, 0);
   const otherwise =
-    valid === true ? passIfAny(reads, 'read', 'nothing was read') : omitUndefined({ valid, reason, advice });
+    valid === true ? passIfAny(reads, 'read', 'no read succeeded') : omitUndefined({ valid, reason, advice });
   const verdict = verdictOn(findings, otherwise, { ...evidence, ...placed });
   return valid === false ? { ...verdict, ...omitUndefined({ reason }) } : verdict;
 }

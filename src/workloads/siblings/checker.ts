@@ -50,7 +50,7 @@ function check(history: History): SiblingsVerdict {
   const writes = all.reduce((sum, one) => sum + one.writes, 0);
   const lost = all.reduce((sum, one) => sum + one.lost, 0);
   const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok').length;
-  return verdictOn(findings, passIfAny(reads, 'read', 'nothing was read'), { writes, lost });
+  return verdictOn(findings, passIfAny(reads, 'read', 'no read succeeded'), { writes, lost });
 }
 
 /** The values that a read returned, in canonical form. */
