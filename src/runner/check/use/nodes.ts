@@ -8,6 +8,9 @@ import type { FinishedRun } from '../finished-run.ts';
 const servedElsewhere =
   'reads succeeded while the node was down, so they did not show its own copy; call node.host, or add a method "final" that does';
 
+const bypassed =
+  'reads succeeded while the node was down, so its client calls another node; call node.host, or add a method "host"';
+
 export function nodeChecks(run: FinishedRun): readonly Check[] {
   const { plan, underTest, watchers } = run;
   // Without a status, those reads were all that the replicas were compared by.
@@ -17,6 +20,7 @@ export function nodeChecks(run: FinishedRun): readonly Check[] {
   return plan.nodes.flatMap((node): readonly Check[] => {
     if (idle.includes(node)) return [{ ...useCheck('node', node, noClient), isRequired: true }];
     const isElsewhere = watchers.downtimeReads.isServedElsewhere(node);
+    if (isElsewhere !== true && watchers.downtimeReads.wasBypassed(node)) return [useCheck('node', node, bypassed)];
     return isElsewhere === null
       ? []
       : [{ ...useCheck('node', node, isElsewhere ? servedElsewhere : null), isRequired }];

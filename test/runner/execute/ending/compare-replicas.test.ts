@@ -111,10 +111,7 @@ describe('a test that is invalid already', () => {
     const { endS, check, failures } = await ending(script);
     expect(endS).toBeLessThan(30);
     expect(failures).toHaveLength(1);
-    expect(check).toMatchObject({
-      status: 'not-checked',
-      reason: expect.stringMatching(/invalid already.*"old" at n2/),
-    });
+    expect(check?.status === 'not-checked' && check.reason).toMatch(/invalid already.*"old" at n2/);
   });
 
   it.each<[string, Script]>([
