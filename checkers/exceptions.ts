@@ -66,8 +66,7 @@ function check(history: CompactHistory): ExceptionsVerdict {
     if (last?.error !== error || last.group.type !== type) {
       const f = names[number] as string;
       const name = JSON.stringify([f, type, errorKind(error, keys[key[row] as number])]);
-      const group = groups.get(name) ?? { f, type, error, count: 0, example: index };
-      groups.set(name, group);
+      const group = groups.getOrInsertComputed(name, () => ({ f, type, error, count: 0, example: index }));
       latest[number] = last = { error, group };
     }
     last.group.count++;

@@ -279,8 +279,7 @@ export function notKnown(
   const isKnown = new Map(operations.map((f) => [f, true]));
   for (const { process, type, f, index } of history) {
     if (process === 'nemesis' || type !== 'ok') continue;
-    let known = isKnown.get(f);
-    if (known === undefined) isKnown.set(f, (known = knows?.(f) ?? false));
+    const known = isKnown.getOrInsertComputed(f, () => knows?.(f) ?? false);
     if (known) continue;
     return `the checker ${name} knows ${operations.join(', ')}, not "${f}" (operation ${index})`;
   }

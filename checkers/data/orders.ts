@@ -130,8 +130,7 @@ export const monotonic: DataKind<'operations', { realtime: boolean }> = {
       for (const key of Object.keys(values)) {
         const number = numericOf(values[key]);
         if (number === null) continue;
-        let ofKey = byKey.get(key);
-        if (ofKey === undefined) byKey.set(key, (ofKey = { indices: [], numbers: [] }));
+        const ofKey = byKey.getOrInsertComputed(key, () => ({ indices: [], numbers: [] }));
         ofKey.indices.push(index);
         ofKey.numbers.push(number);
         seen[index] = operation;

@@ -84,8 +84,7 @@ const withoutValues = ({ invocation, completion }: Pair): Pair => ({
 function byKey(operations: Iterable<Pair>, forLosses = false): ReadonlyMap<string, KeyHistory> {
   const keys = new Map<string, KeyHistory>();
   const note = (f: string, key: string, value: Json, by: Pair): void => {
-    const found = keys.get(key) ?? { appends: [], writes: [], reads: [], isErased: false };
-    keys.set(key, found);
+    const found = keys.getOrInsertComputed(key, () => ({ appends: [], writes: [], reads: [], isErased: false }));
     const kind = updating[f];
     if (forLosses && kind === 'appends' && !hasFailed(by)) found.reads.length = 0;
     if (kind === undefined) found.isErased = true;

@@ -93,9 +93,7 @@ export class Bounds {
   ofUpdate(update: Update): Window {
     const position = this.#log.positionOf(update);
     if (position !== undefined) return { floor: position, ceiling: atMost(position) };
-    const window = this.#windows.get(update) ?? this.#inferWindow(update);
-    this.#windows.set(update, window);
-    return window;
+    return this.#windows.getOrInsertComputed(update, () => this.#inferWindow(update));
   }
 
   /** Returns a test whether a later change of an entry's key may have happened by the end of an operation. */
@@ -110,8 +108,7 @@ export class Bounds {
     for (const update of this.#log.feed.updates)
       for (const [key, value] of changesOf(update)) {
         if (!counts(value, update)) continue;
-        const highest = byKey.get(key) ?? new HighWater();
-        byKey.set(key, highest);
+        const highest = byKey.getOrInsertComputed(key, () => new HighWater());
         highest.add(indexOf(update.by), this.ofUpdate(update).ceiling.position, update.by);
       }
     return byKey;

@@ -108,8 +108,7 @@ function sessionsOf(columns: HistoryColumns, counter: Model<unknown>): Sessions 
     const init = BigInt(modelOfKey(model, key).init as number | bigint);
     const seen = shown === null ? null : BigInt(value) - init - (shown.when === 'after' ? amount : 0n);
     const process = columns.process[row] as number;
-    const session = sessions.get(process) ?? [];
-    sessions.set(process, session);
+    const session = sessions.getOrInsert(process, []);
     session.push({ row, key, amount, isOk: outcome === 'ok', seen });
   }
   return [...sessions.values()];

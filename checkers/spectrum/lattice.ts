@@ -254,8 +254,7 @@ const closures = new WeakMap<readonly SpectrumEntry[], Map<SpectrumModel, Set<Sp
 
 /** All models that `model` implies, transitively. */
 export function implied(entries: readonly SpectrumEntry[], model: SpectrumModel): ReadonlySet<SpectrumModel> {
-  const known = closures.get(entries) ?? new Map<SpectrumModel, Set<SpectrumModel>>();
-  closures.set(entries, known);
+  const known = closures.getOrInsertComputed(entries, () => new Map());
   const all = known.get(model) ?? new Set<SpectrumModel>();
   if (known.has(model)) return all;
   known.set(model, all);

@@ -50,8 +50,7 @@ function serverMembership({ cluster }: GroupState): Detector {
       // Between requests, nothing shows whether the change has ended.
       if (requests === 0) return () => false;
       if (state === 'starting') return certain;
-      const removal = removals.get(node) ?? { isDone: false };
-      removals.set(node, removal);
+      const removal = removals.getOrInsertComputed(node, () => ({ isDone: false }));
       return () => removal.isDone;
     },
   };

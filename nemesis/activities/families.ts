@@ -80,8 +80,7 @@ export function fork(group: GroupState): Detector {
       const { name, parent: parentName, state } = detail;
       if (state !== 'in the chain') return;
       const parent = blocks.get(parentName);
-      const block = blocks.get(name) ?? { parent, height: (parent?.height ?? 0) + 1 };
-      blocks.set(name, block);
+      const block = blocks.getOrInsertComputed(name, () => ({ parent, height: (parent?.height ?? 0) + 1 }));
       tips.set(node, block);
     },
     at(node) {

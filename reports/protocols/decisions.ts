@@ -128,8 +128,7 @@ function neverDecided(decided: readonly Decision[]): readonly Decision[] {
       const name = `${leader}.${number}`;
       if (names.has(name)) continue;
       const one = { name, leader, number, command: null, after: new Map(), state: null, isAgain: false };
-      const known = missing.get(name) ?? { ...one, at, touched: new Set() };
-      missing.set(name, known);
+      const known = missing.getOrInsertComputed(name, () => ({ ...one, at, touched: new Set() }));
       for (const touched of touches) known.touched.add(touched);
     }
   }
@@ -163,8 +162,7 @@ function touchingIn(decisions: readonly Decision[]): Touching {
   for (const [i, { touches, leader, isAgain }] of decisions.entries()) {
     if (isAgain) continue;
     for (const name of touches) {
-      const led = touching.get(name) ?? new Map<string, number[]>();
-      touching.set(name, led);
+      const led = touching.getOrInsertComputed(name, () => new Map());
       addTo(led, leader, i);
     }
   }

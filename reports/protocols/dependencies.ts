@@ -114,8 +114,7 @@ export function callsOf(decided: readonly Decision[], calls: readonly Call[]): C
     const { f = null, key = null, value: sent = null } = decision.command ?? {};
     const text = textOf(f, key, sent);
     const same = byInvocation.get(text) ?? [];
-    const now = begun.get(text) ?? { count: 0, open: [] };
-    begun.set(text, now);
+    const now = begun.getOrInsertComputed(text, () => ({ count: 0, open: [] }));
     while ((same[now.count]?.invocation.time ?? Infinity) <= decision.at) now.open.push(same[now.count++] as Call);
     now.open = now.open.filter((call) => !isOver(call, decision.at));
     const here = now.open.filter(

@@ -59,9 +59,7 @@ export function channelMessagesIn(records: readonly TraceRecord[]): readonly Cha
   const links = new Map<string, Link>();
   const linkOf = (from: string, to: string): Link => {
     const key = JSON.stringify([from, to]);
-    const link = links.get(key) ?? { all: new Map(), waiting: new Set() };
-    links.set(key, link);
-    return link;
+    return links.getOrInsertComputed(key, () => ({ all: new Map(), waiting: new Set() }));
   };
   const isOrdered = !actsOutOfOrder(records);
   for (const [seq, record] of records.entries()) {

@@ -160,8 +160,7 @@ export function workIn(records: readonly TraceRecord[]): readonly Work[] {
       const question = sent.get(number);
       if (question === undefined) continue;
       const { session = 0, lines } = question.origin;
-      const server = servers.get(node) ?? new Sessions();
-      servers.set(node, server);
+      const server = servers.getOrInsertComputed(node, () => new Sessions());
       const { text } = timedText();
       const line = lines[0]?.at ?? null;
       const statement = server.arrives(

@@ -26,8 +26,7 @@ export function inOneOrder(records: readonly OperationRecord[]): Reordered {
     if (typeof value !== 'object' || value === null || kindOf(value, 0) !== 'Object') return value;
     const own = { names: Object.keys(value), source };
     const key = JSON.stringify(own.names.toSorted());
-    const first = firstOrders.get(key) ?? own;
-    firstOrders.set(key, first);
+    const first = firstOrders.getOrInsertComputed(key, () => own);
     if (own.names.some((name, i) => name !== first.names[i])) differences.set(source, [first, own]);
     return Object.fromEntries(first.names.map((name) => [name, reordered(Reflect.get(value, name), source)]));
   }

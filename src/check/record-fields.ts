@@ -35,8 +35,7 @@ export function checkFieldNames(
     for (const name in record) {
       if (known.has(name) || Reflect.get(record, name) === undefined) continue;
       const isNew = !meanings.has(name);
-      const meant = meanings.get(name) ?? [...known].filter((field) => mayMean(name, field));
-      meanings.set(name, meant);
+      const meant = meanings.getOrInsertComputed(name, () => [...known].filter((field) => mayMean(name, field)));
       const value: unknown = Reflect.get(record, name);
       const missing = meant.find((field) => !(field in record) && !saysSuccess(field, name, value));
       // Jepsen's name for the outcome. With any other value it may be a field of the user's.

@@ -60,9 +60,7 @@ export function sumOfChecks(expected: readonly SkippedCheck[]) {
   let runs = 0;
   const sumOf = (kind: CheckKind, name: string): Sum => {
     const id = checkId({ kind, name });
-    const sum = sums.get(id) ?? { kind, name, isRequired: false, passed: 0, failed: 0 };
-    sums.set(id, sum);
-    return sum;
+    return sums.getOrInsertComputed(id, () => ({ kind, name, isRequired: false, passed: 0, failed: 0 }));
   };
   const skip = ({ kind, name, isRequired, reason }: SkippedCheck, seed: number): void => {
     const sum = sumOf(kind, name);

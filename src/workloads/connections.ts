@@ -18,9 +18,7 @@ export function connectionsOf(cluster: Pick<Cluster, 'connect'>): Connections {
   };
   return {
     to(node) {
-      const known = open.get(node) ?? cluster.connect(node);
-      open.set(node, known);
-      return known;
+      return open.getOrInsertComputed(node, () => cluster.connect(node));
     },
     drop,
     close: () => [...open.keys()].forEach(drop),

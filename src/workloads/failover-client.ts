@@ -19,8 +19,7 @@ export function failoverClient(cluster: Cluster, home: NodeId, open: (node: Node
       const first = await own.invoke(operation);
       for (const node of first.type === 'fail' ? nodes : []) {
         if (isClosed) break;
-        const client = others.get(node) ?? open(node);
-        others.set(node, client);
+        const client = others.getOrInsertComputed(node, () => open(node));
         const completion = await client.invoke(operation);
         if (completion.type !== 'fail') return { node, ...completion };
       }

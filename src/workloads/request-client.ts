@@ -23,8 +23,7 @@ const opened = new WeakMap<Cluster, Map<number, number>>();
  * one for each watched node.
  */
 function sessionOf(cluster: Cluster, process: number): number {
-  const counts = opened.get(cluster) ?? new Map<number, number>();
-  opened.set(cluster, counts);
+  const counts = opened.getOrInsertComputed(cluster, () => new Map());
   const before = counts.get(process) ?? 0;
   counts.set(process, before + 1);
   return process + before * processesMax;

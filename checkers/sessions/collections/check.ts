@@ -50,8 +50,6 @@ export function collectionChecks(
   const decided = new Map<CollectionModel, CollectionVerdict>();
   return (name) => {
     const model = name.replace(/-(?:graded|any-order)$/, '') as CollectionModel;
-    const verdict = decided.get(model) ?? decide(model);
-    decided.set(model, verdict);
-    return verdict;
+    return decided.getOrInsertComputed(model, () => decide(model));
   };
 }

@@ -33,8 +33,7 @@ export function guaranteeViolation(history: Collections, guarantee: Guarantee): 
       if (violation !== null) return violation;
       continue;
     }
-    const known = observed.get(reader) ?? new Map<number, Edge>();
-    observed.set(reader, known);
+    const known = observed.getOrInsertComputed(reader, () => new Map());
     for (const update of elementsOf(read)) {
       if (update < count && update > (known.get(process[update] as number)?.from ?? -1))
         known.set(process[update] as number, { from: update, to: read, relation: 'rf' });

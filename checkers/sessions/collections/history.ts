@@ -82,11 +82,7 @@ export function collectionsOf(
     for (const read of ofKey.filter((row) => !isUpdate(row))) {
       let at = start[read] as number;
       for (const value of resultOf(read)) {
-        let element = known.get(idOf(value));
-        if (element === undefined) {
-          element = count + unwritten.push(value) - 1;
-          known.set(idOf(value), element);
-        }
+        const element = known.getOrInsertComputed(idOf(value), () => count + unwritten.push(value) - 1);
         elements[at++] = element;
       }
     }
@@ -120,8 +116,7 @@ function sessionsOf(
     session[row] = isOk && last >= 0 ? (session[last] as number) : sessions++;
     if (isOk) lastOf.set(process[row] as number, row);
     if (!isUpdate(row)) continue;
-    const ofKey = updates.get(key[row] as number) ?? new Map<number, number[]>();
-    updates.set(key[row] as number, ofKey);
+    const ofKey = updates.getOrInsertComputed(key[row] as number, () => new Map());
     addTo(ofKey, session[row] as number, row);
   }
   return { rows, reads: rows.filter((row) => !isUpdate(row)), session, sessions, previous, updates };

@@ -32,8 +32,7 @@ function membersOverTime(
   const nodes = new Map<string, NodeReport>();
   const found: { readonly atNs: number; readonly members: string | null }[] = [];
   for (const { node, time, kind, name, detail = null } of trace.toSorted((a, b) => a.time - b.time)) {
-    const report = nodes.get(node) ?? { members: null, term: -1, leads: false };
-    nodes.set(node, report);
+    const report = nodes.getOrInsertComputed(node, () => ({ members: null, term: -1, leads: false }));
     if (kind === 'exit' || kind === 'crash') Object.assign(report, { members: null, leads: false });
     if (kind !== 'probe') continue;
     if (name === 'role') report.leads = isLeading(detail);

@@ -57,8 +57,7 @@ export function promised<Model>(
       input: (...args) => ({ n: 0, args: args as readonly Json[], user: '' }),
       output: (result) => JSON.parse(JSON.stringify(result)) as Json,
       async call(subject, ...given) {
-        const known = answers.get(subject) ?? new Map<string, unknown[]>();
-        answers.set(subject, known);
+        const known = answers.getOrInsertComputed(subject, () => new Map());
         const earlier = ({ $resultOf: f, pick }: ResultOf) => {
           const all = known.get(f) ?? ['none'];
           return { answer: all[Math.floor(all.length * pick)] };

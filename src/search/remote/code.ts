@@ -157,8 +157,7 @@ export function moduleStore(connection: Connection) {
   return {
     async pathsOf(modules: PackedModules): Promise<ReadonlyMap<string, string>> {
       const paths = Object.entries(modules).map(async ([name, hash]) => {
-        let path = here.get(hash);
-        if (path === undefined) here.set(hash, (path = fetched(name, hash)));
+        const path = here.getOrInsertComputed(hash, () => fetched(name, hash));
         return [name, await path] as const;
       });
       return new Map(await Promise.all(paths));

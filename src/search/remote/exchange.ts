@@ -185,8 +185,7 @@ export function takeTasks<Kind extends Task, Message>(
 
   const answer = async (job: Job<Kind>, isLast: boolean, message: Message | null, problem: string | null = null) => {
     const { id = '', data, stalledCounter: lost } = job;
-    const to = queues.get(data.answers) ?? connection.queue<Answer>(data.answers);
-    queues.set(data.answers, to);
+    const to = queues.getOrInsertComputed(data.answers, () => connection.queue<Answer>(data.answers));
     const one = { task: id, machine, jobs, lost, isLast, problem, message: JSON.stringify(message) };
     await to.add('answer', one, { removeOnComplete: true, removeOnFail: true });
   };

@@ -46,9 +46,7 @@ function connecting(cluster: Cluster): (name: string) => (node: NodeId) => Conne
   const connections = new Map<string, Connection>();
   return (name) => (node) => {
     const line = `${name} ${node}`;
-    let open = connections.get(line);
-    if (open === undefined) connections.set(line, (open = cluster.connect(node, name)));
-    return open;
+    return connections.getOrInsertComputed(line, () => cluster.connect(node, name));
   };
 }
 

@@ -211,11 +211,8 @@ export function renumberedPlan(
   const values = new Map<string, number>();
   // Keys of a service keep their prefix, such as `show`, because its calls display it.
   const prefix = operations.some(({ value }) => isOwnCall(value)) ? null : 'k';
-  const keyOf = (key: string): string => {
-    const name = keys.get(key) ?? `${prefix ?? key.replace(/\d+$/, '')}${keys.size + 1}`;
-    keys.set(key, name);
-    return name;
-  };
+  const keyOf = (key: string): string =>
+    keys.getOrInsertComputed(key, () => `${prefix ?? key.replace(/\d+$/, '')}${keys.size + 1}`);
   const valueOf = (value: Json): Json => {
     if (value === null) return null;
     if (Array.isArray(value)) return value.map(valueOf);

@@ -98,7 +98,5 @@ const usages = new WeakMap<World, Usage>();
 export const usageIn = (world: World): Usage | null => usages.get(world) ?? null;
 
 export function recordUsage(world: World): Usage {
-  const usage = usages.get(world) ?? new Usage(world.realFiles);
-  usages.set(world, usage);
-  return usage;
+  return usages.getOrInsertComputed(world, () => new Usage(world.realFiles));
 }

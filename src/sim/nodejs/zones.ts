@@ -7,8 +7,7 @@ const formats = new Map<string, Intl.DateTimeFormat>();
 
 function textAt(ms: number, timeZone: string, timeZoneName: 'long' | 'longOffset'): string {
   const key = `${timeZoneName} ${timeZone}`;
-  const format = formats.get(key) ?? new DateTimeFormat('en-US', { timeZone, timeZoneName });
-  formats.set(key, format);
+  const format = formats.getOrInsertComputed(key, () => new DateTimeFormat('en-US', { timeZone, timeZoneName }));
   return format.format(ms).replace(/^.*?, /, '');
 }
 

@@ -32,7 +32,5 @@ export class MachineStalls {
 const machines = new WeakMap<object, MachineStalls>();
 
 export function stallsOf(host: object): MachineStalls {
-  const known = machines.get(host) ?? new MachineStalls();
-  machines.set(host, known);
-  return known;
+  return machines.getOrInsertComputed(host, () => new MachineStalls());
 }

@@ -66,8 +66,7 @@ function watchChanges(disk: Disk): (inside: ReadonlyMap<Entry, string>) => boole
   disk.watch((change) => {
     if (change.kind === 'content') written.add(change.entry);
     else {
-      const before = named.get(change.directory) ?? new Map<string, Entry | null>();
-      named.set(change.directory, before);
+      const before = named.getOrInsertComputed(change.directory, () => new Map());
       if (!before.has(change.name)) before.set(change.name, change.entry);
     }
   });
@@ -163,8 +162,7 @@ async function resultOf(simulation: Simulation, request: Request, stages: Readon
 export async function prepared(simulation: Simulation, request: Request, isFirst: boolean) {
   const { world, hostOf } = simulation;
   const { disk } = hostOf(request.node);
-  const run = runs.get(world) ?? { stages: new Map<string, Stage>(), last: Promise.resolve() };
-  runs.set(world, run);
+  const run = runs.getOrInsertComputed(world, () => ({ stages: new Map<string, Stage>(), last: Promise.resolve() }));
   const found = run.last.then(async () => {
     if (isFirst) run.stages.delete(request.node);
     const result = await resultOf(simulation, request, run.stages);

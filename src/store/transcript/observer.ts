@@ -153,8 +153,7 @@ function makeDialogue() {
     /** Null for a repetition. */
     textOf(from: NodeId, to: NodeId, text: string, { about, isAct }: NonNullable<MessageSummary['said']>) {
       const pair = about === null ? `${from} ${to}` : `${to} ${from}`;
-      const answers = known.get(pair) ?? new Map<string, string>();
-      known.set(pair, answers);
+      const answers = known.getOrInsertComputed(pair, () => new Map());
       if (about === null) {
         const isNews = isAct || !answers.has(text);
         if (isNews) omitted.delete(pair);

@@ -133,8 +133,7 @@ function check(history: History): FinalityVerdict {
     const last = ofKey.at(-1);
     for (const read of ofKey) {
       if (last === undefined || areEnough(read.confirmations) || read.transfers.length === 0) continue;
-      const counted = early.get(read.confirmations) ?? { reads: 0, takenBack: 0 };
-      early.set(read.confirmations, counted);
+      const counted = early.getOrInsertComputed(read.confirmations, () => ({ reads: 0, takenBack: 0 }));
       counted.reads++;
       if (disagree(read, last)) counted.takenBack++;
     }

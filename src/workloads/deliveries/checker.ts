@@ -180,8 +180,7 @@ function causes(reads: readonly Read[], sends: ReadonlyMap<Id, Pair>): ReadonlyM
 function lastPlaces({ places }: Read): (messages: readonly Json[], length: number) => number {
   const byList = new Map<readonly Json[], number[]>();
   return (messages, length) => {
-    let last = byList.get(messages);
-    if (last === undefined) byList.set(messages, (last = [-1]));
+    const last = byList.getOrInsertComputed(messages, () => [-1]);
     for (let i = last.length - 1; i < length; i++)
       last.push(Math.max(last[i] as number, places.get(idOf(messages[i] as Json)) ?? Infinity));
     return last[length] as number;

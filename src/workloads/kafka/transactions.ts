@@ -73,8 +73,7 @@ async function endOpenTransactions({ unfinished }: Ids, connect: () => ProtocolC
 
 /** Operations outside transactions have their own connection, whose positions survive the replacement of a producer. */
 export function transactionalClient(cluster: Cluster, node: NodeId, process: number, logs: readonly string[]): Client {
-  const ids: Ids = idsByClock.get(cluster.clock) ?? { inUse: new Set(), unfinished: new Set() };
-  idsByClock.set(cluster.clock, ids);
+  const ids = idsByClock.getOrInsertComputed(cluster.clock, () => ({ inUse: new Set(), unfinished: new Set() }));
   const id = takeId(ids);
   const connect = (): ProtocolClient => serviceClient(cluster, node, process, results);
   const plain = unnamed(requestClient(cluster, node, process));

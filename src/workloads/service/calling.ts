@@ -35,8 +35,7 @@ export function callingClient(
   isNumbered = false,
 ): Client {
   const connections = connectionsOf(cluster);
-  const answers = known.get(cluster.clock) ?? new Map<string, Answered[]>();
-  known.set(cluster.clock, answers);
+  const answers = known.getOrInsertComputed(cluster.clock, () => new Map());
   return {
     asked(operation) {
       const { key = '', value } = operation;

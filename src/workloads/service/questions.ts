@@ -52,9 +52,7 @@ export const modelReads = (promises: AnyPromises): WorkloadReads => ({
 });
 
 function walked(promises: AnyPromises): Walked {
-  const found = known.get(promises) ?? walk(promises);
-  known.set(promises, found);
-  return found;
+  return known.getOrInsertComputed(promises, () => walk(promises));
 }
 
 function walk(promises: AnyPromises): Walked {

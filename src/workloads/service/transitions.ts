@@ -166,9 +166,7 @@ export function transitionTable(object: object, relaxed: boolean, checks = new M
     choices,
     kindOf: kindsOfCalls(),
     of(state, call, kind = table.kindOf(call)) {
-      let known = state.transitions.get(kind);
-      if (known === undefined) state.transitions.set(kind, (known = playNamed(state, call, call.names ?? [])));
-      return known;
+      return state.transitions.getOrInsertComputed(kind, () => playNamed(state, call, call.names ?? []));
     },
     distance(state, call, kind) {
       let known = state.distances.get(kind);
@@ -191,9 +189,7 @@ function kindsOfCalls(): TransitionTable['kindOf'] {
   const kinds = new Map<string, number>();
   return ({ f, args, response, ids, names, needsAnswer = false }) => {
     const text = canonical([f, args, response ?? null, ids ?? null, names ?? null, needsAnswer] as Json);
-    const kind = kinds.get(text) ?? kinds.size;
-    kinds.set(text, kind);
-    return kind;
+    return kinds.getOrInsertComputed(text, () => kinds.size);
   };
 }
 

@@ -100,7 +100,5 @@ const made = new WeakMap<AnyPromises, Workload>();
 /** The workload of a system that has operations of its own; null for others. */
 export function ownWorkload({ promises }: { readonly promises?: AnyPromises }): Workload | null {
   if (promises === undefined) return null;
-  const workload = made.get(promises) ?? serviceWorkload(promises);
-  made.set(promises, workload);
-  return workload;
+  return made.getOrInsertComputed(promises, () => serviceWorkload(promises));
 }

@@ -29,8 +29,7 @@ export function suspicionsPicture(history: History): Picture | null {
           open.delete(other);
         }
         for (const other of suspected) {
-          const bar = open.get(other) ?? { from: time, operations: [index] };
-          open.set(other, bar);
+          if (!open.has(other)) open.set(other, { from: time, operations: [index] });
         }
       }
       return { name, marks };

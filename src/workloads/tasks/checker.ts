@@ -69,8 +69,7 @@ function* unearned(takes: readonly Take[], enqueues: ReadonlyMap<Id, Pair>): Ite
   for (const take of takes) {
     const { by, id, value } = take;
     const enqueue = enqueues.get(idOf(value));
-    const first = ids.get(idOf(value)) ?? take;
-    ids.set(idOf(value), first);
+    const first = ids.getOrInsertComputed(idOf(value), () => take);
     if (enqueue === undefined || indexOf(enqueue) > acknowledgedAt(by)) {
       yield finding('unexpected', by, `took ${formatValue(value)}, which no client had enqueued`);
     } else if (hasFailed(enqueue)) {

@@ -22,9 +22,7 @@ const sessions = new WeakMap<TestRunner, TestSession>();
 
 function sessionOf({ tests, clock }: Cluster): TestSession {
   if (tests === undefined) throw new UsageError(`the workload ${testsWorkload} needs a compose project`);
-  const session = sessions.get(tests) ?? new TestSession(tests, clock);
-  sessions.set(tests, session);
-  return session;
+  return sessions.getOrInsertComputed(tests, () => new TestSession(tests, clock));
 }
 
 const ofKind = (all: readonly TestCommand[], ...kinds: readonly TestCommand['kind'][]): readonly TestCommand[] =>

@@ -27,8 +27,7 @@ function shownIn(operations: readonly Pair[]): readonly Shown[] {
     const { invocation, completion } = read;
     if (invocation.f !== 'read' || completion?.type !== 'ok') return [];
     const { workers, step, parameters } = answerIn(completion.value);
-    const after = alone.get(workers) ?? sequentialTraining(workers);
-    alone.set(workers, after);
+    const after = alone.getOrInsertComputed(workers, () => sequentialTraining(workers));
     const isRight = after(step).every((each, i) => each === parameters[i]);
     return [{ read, node: completion.node ?? invocation.node ?? 'a worker', step, isRight }];
   });

@@ -140,8 +140,7 @@ function open(cluster: Cluster, home: NodeId, process: number): Client {
     async invoke(operation) {
       if (operation.f !== 'watch') return changes.invoke(operation);
       const { node = home } = operation;
-      const watcher = watchers.get(node) ?? typedClient(cluster, node, process, watching);
-      watchers.set(node, watcher);
+      const watcher = watchers.getOrInsertComputed(node, () => typedClient(cluster, node, process, watching));
       const completion = await watcher.invoke(operation);
       if (completion.node !== node) {
         // A protocol client sticks with the node that responded. Watchers must stay at their own node, so discard this

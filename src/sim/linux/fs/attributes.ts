@@ -13,9 +13,7 @@ const [nameMax, valueMax] = [255, 65_536];
 const all = new WeakMap<Entry, Map<string, Buffer>>();
 
 function attributesOf(entry: Entry): Map<string, Buffer> {
-  const attributes = all.get(entry) ?? new Map<string, Buffer>();
-  all.set(entry, attributes);
-  return attributes;
+  return all.getOrInsertComputed(entry, () => new Map());
 }
 
 /** The other namespaces are as on a file system without them. */

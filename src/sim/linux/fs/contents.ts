@@ -79,8 +79,7 @@ export class Contents {
   }
   #openReal(path: string): number {
     if (this.#realFiles.size > realFilesMax) this.#closeRealFiles();
-    const fd = this.#realFiles.get(path) ?? openSync(path, 'r');
-    this.#realFiles.set(path, fd);
+    const fd = this.#realFiles.getOrInsertComputed(path, () => openSync(path, 'r'));
     // The digests of its image and mounts stand for a container's files.
     if (this.#kernel.host.container === undefined) this.#kernel.usage.noteRead(path);
     return fd;
@@ -134,9 +133,7 @@ export class Contents {
       return this.mappable(file, false);
     const contents = this.read(file, 0, file.size);
     if (!isLibrary(contents)) return this.mappable(file, false);
-    const library = this.#libraries.get(file) ?? libraryCopy(this.#kernel, contents);
-    this.#libraries.set(file, library);
-    return library;
+    return this.#libraries.getOrInsertComputed(file, () => libraryCopy(this.#kernel, contents));
   }
   /** The real file behind a mapping. `mayWrite`: the mapping is shared, and the file is open for writing. */
   mappable(file: File, mayWrite: boolean): MappedFile {
@@ -146,9 +143,7 @@ export class Contents {
     if (realPath !== undefined && !mayWrite && !isShared(file)) {
       // Fails with EACCES here, and not in the stub.
       this.#openReal(realPath);
-      const real = this.#mappedReal.get(file) ?? { realPath, isWritable: false };
-      this.#mappedReal.set(file, real);
-      return real;
+      return this.#mappedReal.getOrInsertComputed(file, () => ({ realPath, isWritable: false }));
     }
     copy = new MemoryFile(this.#sharersOf(file) ?? this.#kernel, file.size);
     for (let at = 0; at < file.size; at += pieceBytes) {

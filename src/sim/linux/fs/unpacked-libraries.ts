@@ -29,8 +29,7 @@ export const isLibrary = (contents: Buffer): boolean =>
 /** The copy stays valid until the programs of `kernel` end. */
 export function libraryCopy(kernel: Kernel, contents: Buffer): MappedFile {
   const key = hash('sha256', contents);
-  const copy = copies.get(key) ?? createCopy(contents);
-  copies.set(key, copy);
+  const copy = copies.getOrInsertComputed(key, () => createCopy(contents));
   copy.users++;
   kernel.cleanups.push(() => copy.users--);
   return copy;

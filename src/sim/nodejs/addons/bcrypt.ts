@@ -26,9 +26,7 @@ export const makeAddon: MakeAddon = (load) => {
     if (typeof data !== 'string' && !Buffer.from(text).equals(data))
       throw new Error("bcrypt of bytes that are not UTF-8 can't be simulated");
     const key = `${salt.slice(0, 29)} ${text}`;
-    const made = known.get(key) ?? hashSync(text, salt);
-    known.set(key, made);
-    return made;
+    return known.getOrInsertComputed(key, () => hashSync(text, salt));
   };
   const saltOf = (minor: string, rounds: number, seed: Buffer): string =>
     `$2${minor}$${String(Math.min(31, Math.max(4, rounds))).padStart(2, '0')}$${encodeBase64(shared?.nextSalt() ?? seed, 16)}`;

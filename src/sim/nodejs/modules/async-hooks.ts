@@ -11,8 +11,7 @@ import { caller, Exited, isTurnOf, type Process } from '../../os/process.ts';
 /** Renumbers async ids in the order in which the program first sees them. */
 function numberIn(process: Process, id: number): number {
   const known = process.own('async ids', () => new Map<number, number>());
-  const number = known.get(id) ?? known.size + 1;
-  known.set(id, number);
+  const number = known.getOrInsertComputed(id, () => known.size + 1);
   return id === 0 ? 0 : number;
 }
 

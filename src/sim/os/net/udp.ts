@@ -88,9 +88,7 @@ export class UdpSocket {
   }
 
   #tableOf(host: Host): PortTable<Binding> {
-    const table = tables.get(host) ?? new PortTable<Binding>();
-    tables.set(host, table);
-    return table;
+    return tables.getOrInsertComputed(host, () => new PortTable<Binding>());
   }
   /** Among sockets that share a port, the newest one that reads gets the datagram. */
   #receiverAt(host: Host, { address, port }: Endpoint): UdpSocket | undefined {

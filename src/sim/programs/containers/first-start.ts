@@ -42,9 +42,7 @@ function treeOf(top: Entry): ImageNode {
     if (entry.kind === 'file') {
       const isUnchanged = lower?.kind === 'file' && entry.realChangedMs !== undefined;
       const digest = isUnchanged ? lower.digest : storeBytes(entry.data.subarray(0, entry.size));
-      const node = files.get(entry) ?? { kind: 'file', ...attributes, size: entry.size, digest };
-      files.set(entry, node);
-      return node;
+      return files.getOrInsertComputed(entry, () => ({ kind: 'file', ...attributes, size: entry.size, digest }));
     }
     const children = new Map(lower?.kind === 'directory' ? lower.children : []);
     for (const [name, child] of entry.entries) {

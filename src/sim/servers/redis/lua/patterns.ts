@@ -210,8 +210,7 @@ export function find(text: string, pattern: string, start: number): Match | null
   if (start > text.length) return null;
   const isAnchored = pattern.startsWith('^');
   if (cache.size > cacheMax) cache.clear();
-  const compiled = cache.get(pattern) ?? compile(pattern.slice(Number(isAnchored)));
-  cache.set(pattern, compiled);
+  const compiled = cache.getOrInsertComputed(pattern, () => compile(pattern.slice(Number(isAnchored))));
   const bounds = boundsOf(compiled.items, text, start, isAnchored ? start : text.length);
   if (bounds === null) return null;
   const captures = compiled.groups.map((group) => captureOf(group, text, bounds));
