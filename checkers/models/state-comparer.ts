@@ -24,7 +24,7 @@ const entryBytes = 32;
 const float = new Float64Array(1);
 const floatWords = new Int32Array(float.buffer);
 
-function combine(hash: number, word: number): number {
+export function combine(hash: number, word: number): number {
   const product = Math.imul(hash ^ word, 0x9e3779b1);
   return product ^ (product >>> 15);
 }

@@ -4,7 +4,6 @@ import type { Finding } from '../../checkers/finding.ts';
 import { statisticsOf, type Statistics } from '../summary/shown-run.ts';
 import { timesOfCalls } from '../summary/statistics.ts';
 import type { PageCharts } from '../charts/page-charts.ts';
-import { findingsIn } from '../summary/evidence.ts';
 import type { FailureContext } from './failures.ts';
 import { atItsNodes, faultLabel, type ColouredFault } from '../summary/fault-intervals.ts';
 import type { Rows } from '../summary/links.ts';
@@ -30,8 +29,6 @@ export interface View extends Analysis {
   readonly input: ReportInput;
   readonly summary: Summary;
   readonly statistics: Statistics;
-  /** The findings of all failing checkers. */
-  readonly findings: readonly Finding[];
   /** The finding that the page leads with; null if the violation concerns nodes. */
   readonly quoted: Finding | null;
   /** The steps that led to the violation; null if no more is known than its symptom. */
@@ -51,11 +48,6 @@ export interface View extends Analysis {
 export function viewOf(input: ReportInput, charts: PageCharts): View {
   const { colours } = input;
   const summary = summarise(input);
-  const findings = summary.checkers.flatMap(({ answer, verdict }) =>
-    answer === 'invalid'
-      ? findingsIn(verdict).map((finding) => ({ ...finding, reason: inLines(finding.reason, input.lineOf) }))
-      : [],
-  );
   const first = summary.violation?.finding ?? null;
   const quoted = first === null ? null : { ...first, reason: inLines(first.reason, input.lineOf) };
   const kinds = [...new Set(summary.faults.map(({ kind }) => kind))];
@@ -65,7 +57,6 @@ export function viewOf(input: ReportInput, charts: PageCharts): View {
     input,
     summary,
     statistics: input.long?.statistics ?? statisticsOf(timesOfCalls(summary.calls), summary.endNs, input),
-    findings,
     quoted,
     explanation: explanationOf(input, summary, quoted, analysis),
     faults: summary.faults.map((fault) => ({

@@ -4,16 +4,12 @@
  * and `===` works on whole values. The order of properties counts, since a model can see it.
  */
 
+import { combine } from '../../checkers/models/state-comparer.ts';
 import { textHash } from '../../checkers/models/text-hash.ts';
 import { ABSENT } from '../history/columns.ts';
 import { bytesOf, depthMax, kindOf, refusePrimitive } from './values.ts';
 
 type Properties = Readonly<Record<string, unknown>>;
-
-function combine(hash: number, word: number): number {
-  const product = Math.imul(hash ^ word, 0x9e3779b1);
-  return product ^ (product >>> 15);
-}
 
 export class OwnValues {
   /** By number. */

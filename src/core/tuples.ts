@@ -19,14 +19,6 @@ export class Tuples {
     for (let i = 0; i < this.width; i++) into[i] = this.#data[from + i] ?? 0;
   }
 
-  get bytes(): number {
-    return this.#data.byteLength + this.#slots.byteLength;
-  }
-
-  has(tuple: Int32Array): boolean {
-    return this.#find(tuple) < 0;
-  }
-
   /** Returns whether the tuple is new. If so, its number is the previous size. */
   add(tuple: Int32Array): boolean {
     const slot = this.#find(tuple);

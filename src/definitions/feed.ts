@@ -85,13 +85,3 @@ export interface FeedOptions {
   /** The most watches that one client starts at once; 200 by default. Lower it if a watch is costly. */
   readonly crowdSize?: number;
 }
-
-export const feedFlags = [
-  'singleKey',
-  'coalesces',
-  'atLeastOnce',
-  'staleReads',
-  'trimsSilently',
-  'autoCompacts',
-  'futureStarts',
-] as const satisfies readonly (keyof FeedOptions)[];

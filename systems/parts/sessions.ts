@@ -120,10 +120,6 @@ export class Sessions {
     return this.#last.has(session);
   }
 
-  get count(): number {
-    return this.#last.size;
-  }
-
   #applyOnce(command: Command): Response | null {
     const { session, sequence } = command;
     const known = this.known(command);

@@ -18,6 +18,7 @@ import { elements as initialElements, type List } from '../../models/append-list
 import type { Method, MethodAnswer } from '../method.ts';
 import type { Part } from '../part.ts';
 import { elementNumbers, type Elements } from './elements.ts';
+import { shownBy } from './set-operations.ts';
 
 export const appendListPrefixes: Method = {
   name: 'append-list-prefixes',
@@ -72,11 +73,6 @@ function kinds({ count, columns, f, outcome }: Part): Uint8Array | null {
 
 function isRead({ outcome }: Part, kind: Uint8Array, place: number): boolean {
   return kind[place] === READ && outcome[place] === outcomes.ok;
-}
-
-/** The list that a read returned. An empty list may be recorded as absent. */
-function shownBy({ columns, output }: Part, place: number): readonly Json[] {
-  return (columns.values[output[place] as number] ?? []) as readonly Json[];
 }
 
 function notAList(part: Part, kind: Uint8Array): number {

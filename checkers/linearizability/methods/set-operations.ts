@@ -104,7 +104,7 @@ function claimsOf(operations: Omit<SetOperations, keyof Claims>, effective: read
   return { contested, removers };
 }
 
-/** The list that a read returned. An empty set may be recorded as absent. */
+/** The list that a read returned. An empty set or list may be recorded as absent. */
 export function shownBy({ columns, output }: Part, place: number): readonly Json[] {
   return (columns.values[output[place] as number] ?? []) as readonly Json[];
 }

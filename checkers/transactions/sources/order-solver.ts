@@ -23,7 +23,6 @@ export interface OrderSolver {
   holds(literal: number): boolean;
   /** `shownBy` is the caller's evidence, which `solve` returns if the clause is needed for a contradiction. */
   require(literals: readonly number[], shownBy: readonly number[]): void;
-  clauses(): number;
   /** Repairs the candidate until it satisfies all clauses. `stop` gets the work done since its last call. */
   solve(stop: (work: number) => boolean): 'solved' | 'stopped' | Contradiction;
   bytes(): number;
@@ -119,7 +118,6 @@ export function orderSolver(first: Int32Array, known: Groups): OrderSolver {
       all.watch(clause);
       bytes += bytesOfClause + bytesOfLiteral * literals.length;
     },
-    clauses: () => required.length,
     solve(stop) {
       all.restart();
       // Clauses of one literal come first, so that they depend on no decision.

@@ -21,9 +21,6 @@ const maxBodyBytes = 1024 * 1024;
 export interface Status extends Observation {
   readonly node: string;
   readonly pid: number;
-  readonly uptimeMs: number;
-  /** Messages this node dropped because a queue to a peer was full. */
-  readonly queueDrops: number;
   /** How many inputs this incarnation has recorded. */
   readonly inputs: number;
 }

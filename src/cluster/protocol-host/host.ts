@@ -128,7 +128,6 @@ export async function startHost(options: HostOptions): Promise<Host> {
       node: config.self,
       incarnation,
       pid: process.pid,
-      uptimeMs: Math.round(monotonicNow()),
       skewMs: wall.skewMs(),
       ...linkStatus(transport),
       inputs: recorder.count(),
@@ -160,7 +159,6 @@ const linkStatus = (transport: Transport) => ({
   heardMs: transport.heardMs(),
   rttMs: transport.rttMs(),
   heldUp: transport.queued(),
-  queueDrops: transport.dropped(),
 });
 
 /** The requests whose clients still wait for a response. */

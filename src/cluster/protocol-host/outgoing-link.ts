@@ -32,8 +32,6 @@ export interface OutgoingLink {
   nudge(): void;
   /** The last round trip in ms, null before the first. */
   rttMs(): number | null;
-  /** Frames dropped because there was no room. */
-  dropped(): number;
   close(): void;
 }
 
@@ -120,7 +118,6 @@ export function outgoingLink(options: OutgoingLinkOptions): OutgoingLink {
       open();
     },
     rttMs: () => rtt,
-    dropped: outbox.dropped,
     close() {
       closed = true;
       if (retry !== null) clearTimeout(retry);
@@ -131,7 +128,6 @@ export function outgoingLink(options: OutgoingLinkOptions): OutgoingLink {
 
 /** Buffers frames until the end of this turn of the event loop, or until there is a connection. */
 function makeOutbox(connection: () => Socket | null, beforeSend: () => void) {
-  let dropped = 0;
   let parked: Buffer[] = [];
   let isScheduled = false;
   const flush = (): void => {
@@ -139,15 +135,10 @@ function makeOutbox(connection: () => Socket | null, beforeSend: () => void) {
     const socket = connection();
     if (socket === null) {
       const surplus = parked.length - parkedFramesMax;
-      if (surplus > 0) {
-        parked.splice(0, surplus);
-        dropped += surplus;
-      }
+      if (surplus > 0) parked.splice(0, surplus);
       return;
     }
-    if (socket.writableLength > unsentBytesMax) {
-      dropped += parked.length;
-    } else if (parked.length > 0) {
+    if (socket.writableLength <= unsentBytesMax && parked.length > 0) {
       beforeSend();
       socket.write(parked.length === 1 && parked[0] !== undefined ? parked[0] : Buffer.concat(parked));
     }
@@ -164,7 +155,6 @@ function makeOutbox(connection: () => Socket | null, beforeSend: () => void) {
       parked.push(bytes);
       flushSoon();
     },
-    dropped: () => dropped,
   };
 }
 

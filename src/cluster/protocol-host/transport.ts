@@ -26,8 +26,6 @@ export interface Transport {
   setFaults(faults: IncomingFaults): void;
   /** How many messages of each peer wait for the end of a clog. */
   queued(): Record<NodeId, number>;
-  /** Messages dropped because a queue was full. */
-  dropped(): number;
   close(): void;
 }
 
@@ -127,7 +125,6 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
       ),
     setFaults: inbox.setFaults,
     queued: inbox.queued,
-    dropped: () => [...links.values()].reduce((sum, link) => sum + link.dropped(), 0),
     close() {
       clearInterval(ticking);
       inbox.close();

@@ -14,8 +14,6 @@ export interface OrderSearch {
   advance(stop: () => boolean): 'found' | 'none' | 'stopped';
   /** The furthest index up to which some order explains all completed calls. */
   explainedUntil(): number;
-  /** After `found`: the indices of the calls, in that order. */
-  order(): readonly number[];
   /** After `found`: what the model returned for the call marked `isAsked`. */
   answer(): string | undefined;
   /** Continues the search for another result of that call. */
@@ -30,8 +28,6 @@ interface SearchNode {
   /** Idle calls that were linearized as early as possible, but could still have come later. */
   readonly early: readonly number[];
   readonly answer: string | undefined;
-  readonly before: SearchNode | null;
-  readonly call: number;
   /** How many calls are done. */
   readonly depth: number;
   /** The accumulated heuristic cost. */
@@ -71,8 +67,6 @@ export function orderSearch(table: TransitionTable, calls: readonly TimedCall[],
       ids: ids.reduce(withId, place.ids),
       early: isEarly ? [...early, call] : early,
       answer: answer ?? place.answer,
-      before: place,
-      call,
       depth: place.depth + 1,
       cost: place.cost + cost,
     };
@@ -140,7 +134,7 @@ export function orderSearch(table: TransitionTable, calls: readonly TimedCall[],
     visited = new Map();
     forks = queue();
     const nothing = { state: table.init, done: nothingDone, ids: null, early: [], answer: undefined };
-    enter({ ...nothing, before: null, call: -1, depth: 0, cost: 0 });
+    enter({ ...nothing, depth: 0, cost: 0 });
   };
 
   return {
@@ -157,16 +151,9 @@ export function orderSearch(table: TransitionTable, calls: readonly TimedCall[],
       }
     },
     explainedUntil: () => explained,
-    order: () => orderTo(found[0] ?? null),
     answer: () => found[0]?.answer,
     resume: () => void found.shift(),
   };
-}
-
-function orderTo(place: SearchNode | null): readonly number[] {
-  const order: number[] = [];
-  for (let one = place; one !== null && one.before !== null; one = one.before) order.push(one.call);
-  return order.reverse();
 }
 
 /** A bucket priority queue: lowest number first, and last in, first out within a bucket. */

@@ -2,6 +2,7 @@
 
 import { KeyValue, keyValueWorkloads } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
+import { byzantineBudget } from '../../parts/quorum.ts';
 import { NamedSessions } from '../../parts/sessions.ts';
 import type { System } from '../../../src/definitions/protocol.ts';
 import { HotStuff } from './hotstuff.ts';
@@ -11,8 +12,6 @@ import type { HotStuffMessage } from './messages.ts';
 import { mutants } from './mutants.ts';
 import { traitors } from './traitors.ts';
 
-const faulty = (nodes: number): number => Math.floor((nodes - 1) / 3);
-
 export const system: System<HotStuffMessage> = {
   name: 'hotstuff',
   family: 'byzantine',
@@ -21,7 +20,7 @@ export const system: System<HotStuffMessage> = {
   paper: 'Yin et al., HotStuff: BFT Consensus with Linearity and Responsiveness (2019)',
   workloads: keyValueWorkloads,
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'disk', 'byzantine'],
-  budget: { progress: faulty, damage: faulty, traitors: faulty },
+  budget: byzantineBudget,
   sizes: [4, 7],
   variations: { checkpointEvery: [16, 64, 256], timeoutMs: [300, 500, 1000] },
   // Several consecutive views may have a crashed leader, and each takes twice as long as the one before.

@@ -38,10 +38,6 @@ export class Tree {
     this.#disk = disk;
   }
 
-  get size(): number {
-    return this.#blocks.size;
-  }
-
   get blocks(): ReadonlyMap<string, Block> {
     return this.#blocks;
   }

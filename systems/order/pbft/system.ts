@@ -2,6 +2,7 @@
 
 import { KeyValue, keyValueWorkloads } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
+import { byzantineBudget } from '../../parts/quorum.ts';
 import { NamedSessions } from '../../parts/sessions.ts';
 import type { System } from '../../../src/definitions/protocol.ts';
 import { idiom } from './idiom.ts';
@@ -11,8 +12,6 @@ import { mutants, notPlanted } from './mutants.ts';
 import { Pbft } from './pbft.ts';
 import { traitors } from './traitors.ts';
 
-const faulty = (nodes: number): number => Math.floor((nodes - 1) / 3);
-
 export const system: System<PbftMessage> = {
   name: 'pbft',
   family: 'byzantine',
@@ -21,7 +20,7 @@ export const system: System<PbftMessage> = {
   paper: 'Castro and Liskov, Practical Byzantine Fault Tolerance (1999)',
   workloads: keyValueWorkloads,
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'disk', 'byzantine'],
-  budget: { progress: faulty, damage: faulty, traitors: faulty },
+  budget: byzantineBudget,
   sizes: [4, 7],
   variations: { checkpointEvery: [4, 16, 64], maxUnderWay: [1, 4, 16], timeoutMs: [300, 500, 1000] },
   // Several consecutive views may have a crashed primary, and each takes twice as long as the one before.

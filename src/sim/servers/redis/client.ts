@@ -6,7 +6,6 @@ export class Client {
   readonly id: number;
   readonly address: string;
   name = '';
-  library: readonly string[] = [];
   /** The RESP version of its replies: 2 or 3. */
   protocol = 2;
   database = 0;
