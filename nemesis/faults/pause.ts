@@ -53,7 +53,6 @@ export const pause: FaultKind = {
 };
 
 interface Held {
-<<<<<<< Updated upstream
   readonly node: NodeId;
   /** Its program had exited, so nothing was paused. A restart may bring it back before the pause ends. */
   readonly hadExited: boolean;
@@ -65,12 +64,6 @@ const hold = async (target: NemesisTarget, node: NodeId): Promise<Held> => ({
   release: await target.holdPaused(node),
   hadExited: target.isUp?.(node) === false,
 });
-=======
-  readonly release: Release;
-}
-
-const hold = async (target: NemesisTarget, node: NodeId): Promise<Held> => ({ release: await target.holdPaused(node) });
->>>>>>> Stashed changes
 
 async function findSilence(target: NemesisTarget, { node, hadExited }: Held): Promise<Finding> {
   const isDown = (): boolean => ['dead', 'lost'].includes(target.state(node).status) || target.isUp?.(node) === false;
