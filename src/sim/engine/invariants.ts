@@ -9,6 +9,7 @@ import type {
   Response,
   ViolationReport,
 } from '../../definitions/protocol.ts';
+import { invariantError } from '../../../checkers/crashes.ts';
 import { messageOf } from '../../core/errors.ts';
 import { validSubject, type ViolationSubject } from '../../history/violation-subject.ts';
 import { checkResult } from '../../core/inputs/check.ts';
@@ -51,7 +52,7 @@ const ignored = (): void => undefined;
 const everything = -1;
 const always: Detector = { detect: () => everything, changed: everything };
 
-const noInspect = 'the invariant itself failed: it reads the state of nodes, but none has the method "inspect"';
+const noInspect = `${invariantError}: it reads the state of nodes, but none has the method "inspect"`;
 
 /**
  * Calls `onViolation` once for each violated invariant. An invariant that throws counts as violated. So does one that asks
@@ -120,7 +121,7 @@ export function invariantChecks(
       why = answer === null ? each.onEvent(node) : each.onReply(node, answer.request, answer.response);
     } catch (thrown) {
       if (isInputError(thrown)) throw thrown;
-      why = `${isFailedAssertion(thrown) ? 'an assertion' : 'the invariant itself'} failed: ${messageOf(thrown)}`;
+      why = `${isFailedAssertion(thrown) ? 'an assertion failed' : invariantError}: ${messageOf(thrown)}`;
     }
     if (uselessReads > readsBefore) why ??= noInspect;
     if (why !== null) broken(each, node, why);

@@ -5,6 +5,7 @@ import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { renumberedPlan, rounded, withNodes, type ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { protocolPasses, shortenPauses } from '../../../src/search/shrink/passes.ts';
 import { shrinkPlan } from '../../../src/search/shrink/shrinker.ts';
+import type { Invariant } from '../../../src/definitions/protocol.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { planOf, systemUnderTestOf } from '../fuzz/plans.ts';
 import { hasFailed, searchSeeds } from '../../seeds.ts';
@@ -114,6 +115,24 @@ describe('shrinking a run that fails', () => {
     const { plan: smallest } = await shrinkListed(run, systemUnderTestOf(plan), 'progress: no-progress', options);
     expect(smallest.nodes).toHaveLength(3);
     expect(await classesOf({ ...smallest, mutant: null })).toEqual([]);
+  });
+
+  it('removes no node without which an invariant throws', async () => {
+    const plan = planOf('raft', null, 1, { nodes: 3 });
+    const underTest = systemUnderTestOf(plan);
+    const invariant: Invariant = {
+      name: 'never-answers',
+      promise: 'no request gets a response',
+      watch: (cluster) => ({
+        onEvent: () => (plan.nodes.forEach((node) => cluster.node(node)), null),
+        onReply: () => 'a request got a response',
+      }),
+    };
+    const strict = { ...underTest, system: { ...underTest.system, invariants: [invariant] } };
+    const options = { budgetMs: Infinity, onProgress: () => undefined };
+    const shrunk = await shrinkListed(await simulate(plan, strict), strict, 'invariants: never-answers', options);
+    const { failures } = await simulate(shrunk.plan, strict);
+    expect(failures[0]?.reason).toBe('never-answers: a request got a response');
   });
 
   it('stops when its time is up, with something that still fails', async () => {

@@ -9,7 +9,7 @@ import type { Outcome } from '../../../runner/execute/outcome.ts';
 import { featuresOfPlan, featuresOfSystem } from '../../../runner/resolve/features.ts';
 import { harmsOneNode } from '../../../runner/check/bad-disk.ts';
 import type { SystemUnderTest } from '../../../runner/resolve/extensions.ts';
-import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../../store/failures.ts';
+import { failuresIn, checkOf, kindOfClass, leadingWith, isOfClass } from '../../../store/failures.ts';
 import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
 import { lateAttemptsOf } from '../../../runner/watch/service/majority-progress.ts';
 import { thread } from '../../../sim/thread.ts';
@@ -36,6 +36,7 @@ import { traitorsOf } from '../../../runner/plan/planned-faults.ts';
 import { crashOf } from '../../../runner/watch/crash-record.ts';
 import { withoutFinalState } from '../../../runner/plan/rules.ts';
 import { needsFinalState } from '../../../runner/check/final-state.ts';
+import { invariantError } from '../../../../checkers/crashes.ts';
 import type { Verdict } from '../../../../checkers/verdict.ts';
 import { crashKind } from '../../../store/crashes.ts';
 import { timeoutsOf } from '../../../runner/plan/timeouts.ts';
@@ -178,6 +179,9 @@ function candidateRuns({ run, listed, original }: Start, underTest: SystemUnderT
   });
   const firstEvidence = evidenceIn(listed, run);
   const lateAttempts = ({ verdicts }: FailingRun): number => lateAttemptsOf(verdicts[checkOf(failure)]);
+  const hasInvariantError = failuresIn(run.verdicts).some(
+    (one) => isOfClass(one, failure) && one.reason.includes(invariantError),
+  );
   const isAllowed = (candidate: ListedPlan): boolean =>
     // A compose project always has all its services.
     (featuresOfSystem(system).chooseSize || candidate.nodes.join() === original.nodes.join()) &&
@@ -198,6 +202,8 @@ function candidateRuns({ run, listed, original }: Start, underTest: SystemUnderT
     if (hasSiteHolds(candidate)) injected.set(candidate, outcome?.injected() ?? []);
     const same = outcome?.failures.find((each) => isOfClass(each, failure));
     if (outcome === null || same === undefined) return [];
+    // An invariant that names a node throws once that node is gone, also for a correct system.
+    if (same.reason.includes(invariantError) && !hasInvariantError) return [];
     // Even a correct system may fail the one or two updates that shrinking would leave of an outage.
     if (lateAttempts(outcome) < lateAttempts(run)) return [];
     const shown = symptoms.length === 0 ? new Set() : shownSymptoms(plan, outcome);
