@@ -62,6 +62,6 @@ export function absentChecks(checks: readonly CheckSubject[], entries: readonly 
   return entries.map(selectorOf).flatMap(({ isException, kind, name }) => {
     if (isException || kind === 'all' || name === undefined || checks.some((check) => matches({ kind, name }, check)))
       return [];
-    return { kind, name, isRequired: true, reason: 'no run had a check of that name' };
+    return { kind, name, isRequired: true, reason: 'no run had a check of that name, or anything for it to judge' };
   });
 }
