@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { registerLevels } from '../../../checkers/transactions/levels.ts';
 import { failAlone } from '../../../checkers/transactions/register-explanations.ts';
-import { decideLevels } from '../../../checkers/transactions/register-levels.ts';
+import { decideLevels, type RegisterHistory } from '../../../checkers/transactions/register-levels.ts';
 import { transactionAnalysis } from '../../../checkers/transactions/transactions.ts';
 import { columnsOf } from '../../../src/history/columns-builder.ts';
+import type { Json } from '../../../src/history/operation.ts';
 import { isIsolated } from './isolation-definitions.ts';
 import { random } from '../../../src/core/random.ts';
 import { rounds } from '../rounds.ts';
@@ -61,7 +62,7 @@ test('transactions that fail alone are part of no valid history', () => {
     const of = random(seed, 'alone');
     const history = seed % 2 === 0 ? ofSnapshots(of) : ofPasts(of);
     const analysis = transactionAnalysis(columnsOf(history));
-    const among = Array.from(analysis.relations.row)
+    const among = Array.from(analysis.relations?.row ?? [])
       .filter(() => of.next() < 0.8)
       .sort((a, b) => a - b);
     for (const level of registerLevels.filter((one) => failAlone(analysis, among, one, null, unlimited))) {
@@ -73,19 +74,21 @@ test('transactions that fail alone are part of no valid history', () => {
 });
 
 test('the search of a strong level decides a weaker one only if its violation is one there too', () => {
-  const answersTo = (...transactions) => {
+  const answersTo = (...transactions: Json[]) => {
     const events = transactions.flatMap((value, process) =>
-      ['invoke', 'ok'].map((type) => ({ process, type, f: 'txn', value })),
+      (['invoke', 'ok'] as const).map((type) => ({ process, type, f: 'txn', value })),
     );
     const analysis = transactionAnalysis(columnsOf(events.map((event, index) => ({ ...event, index, time: index }))));
-    const alone = (among, level) => failAlone(analysis, among, level, null, unlimited);
-    const levels = ['strong-snapshot-isolation', 'snapshot-isolation'] as const;
-    return [...decideLevels({ ...analysis, failAlone: alone }, levels, unlimited).values()];
+    const history: RegisterHistory = {
+      ...(analysis as RegisterHistory),
+      failAlone: (among, level) => failAlone(analysis, among, level, null, unlimited),
+    };
+    return [...decideLevels(history, ['strong-snapshot-isolation', 'snapshot-isolation'], unlimited).values()];
   };
   const read = ['r', 'x', null];
 
   const [strong, weak] = answersTo([read, ['w', 'x', 1]], [read, ['w', 'x', 2]]);
-  expect(strong.valid).toBe(false);
+  expect(strong?.valid).toBe(false);
   expect(weak).toBe(strong);
 
   expect(answersTo([['w', 'x', 1]], [read]).map(({ valid }) => valid)).toEqual([false, true]);

@@ -43,6 +43,7 @@ it("etcd's suite passes a simulated run with faults", { timeout: 1_800_000 }, as
   await saveImage('etcd-server', [built('etcd', 'server')], ['/etcd']);
   await saveImage('etcd-client', [
     file('lib/x86_64-linux-gnu/libc.so.6'),
+    file('lib/x86_64-linux-gnu/libresolv.so.2'),
     file('lib64/ld-linux-x86-64.so.2'),
     built('opt/antithesis/entrypoint/entrypoint', 'entrypoint'),
     built('opt/antithesis/test/v1/robustness/singleton_driver_traffic', 'traffic'),
