@@ -63,7 +63,7 @@ it('the tables of contents list every page of the manual', () => {
   expect(manualPages().filter((page) => !listed.includes(page))).toEqual([]);
 });
 
-it('every page that 0.11.0 names still exists, and has that heading', () => {
+it('every page that a release has named still exists, and has that heading', () => {
   const named = readFileSync(join(root, 'test/docs/named-by-releases.txt'), 'utf8').trim().split('\n');
   expect(named.length).toBeGreaterThan(50);
   expect(named.filter((link) => !leadsSomewhere('README.md', link))).toEqual([]);

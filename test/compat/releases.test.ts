@@ -45,6 +45,7 @@ describe('programs', () => {
     'own-models',
     'records',
     'bounds',
+    'masked',
   ];
   it.concurrent.each(scripts)('%s.ts runs', (name) => expectSuccess(run(project, process.execPath, [`${name}.ts`])));
 

@@ -1,0 +1,3 @@
+import '../vault/server.mjs';
+
+console.log(`starting with ${process.env.STORE_PASSWORD}`);
