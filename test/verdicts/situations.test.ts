@@ -150,11 +150,15 @@ describe('doctor', () => {
   });
 
   for (const workload of Object.keys(forbiddenBugs).filter((name) => !['echo', 'unique-ids'].includes(name)))
-    it(`shows that ${workload} notices wiped disks`, { tags: workload === 'kafka' ? [] : ['exhaustive'] }, async () => {
-      const { steps, problems } = await doctor(define(workload));
-      expect(problems).toEqual([]);
-      expect(steps.find(({ name }) => name === 'wiped-disks')?.status).toBe('passed');
-    });
+    it(
+      `shows that ${workload} notices wiped disks`,
+      { tags: ['kafka', 'bank'].includes(workload) ? [] : ['exhaustive'] },
+      async () => {
+        const { steps, problems } = await doctor(define(workload));
+        expect(problems).toEqual([]);
+        expect(steps.find(({ name }) => name === 'wiped-disks')?.status).toBe('passed');
+      },
+    );
 });
 
 it('everyCallReturns gets new calls after the faults, although each client still waits for an earlier one', async () => {

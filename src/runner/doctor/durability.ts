@@ -66,7 +66,7 @@ export async function checkDurability(session: Session, kind: CrashKind): Promis
   }
   // Without final reads, only further calls can show what the nodes have forgotten.
   if ((await session.finalReads()).length === 0) await session.load(loadMs, () => false);
-  const { valid = true, reason = '' } = objectionTo(run, session.history.toArray()) ?? {};
+  const { valid = true, reason = '' } = objectionTo(run, session.historySinceSetUp()) ?? {};
   if (valid === true) return passed('durability', `the checkers found no violation ${event}`);
   const verdict = valid === false ? 'invalid' : 'unknown';
   return warning('durability', `a test is ${verdict} ${event}: ${shorten(reason, reasonMax)}`, fix);

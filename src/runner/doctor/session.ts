@@ -9,7 +9,7 @@ import { NoAnswer, type Cluster } from '../../cluster/cluster.ts';
 import { errorWatch } from '../../cluster/servers/error-watch.ts';
 import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import type { Operation } from '../../history/operation.ts';
+import type { History, Operation } from '../../history/operation.ts';
 import { withMethods } from '../../workloads/methods.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { Clients } from '../execute/clients/clients.ts';
@@ -65,6 +65,7 @@ export class Session {
   readonly #run: Run;
   #load: SteadyLoad | undefined;
   #setUp: Promise<void> | null = null;
+  #lengthBeforeSetUp = 0;
 
   constructor(run: Run, system: ServerSystem) {
     const { plan, cluster, history, recorder, hooks } = run;
@@ -211,7 +212,15 @@ export class Session {
   /** Runs `work` on the nodes as they have started. The workload's set-up follows with the next call. */
   async beforeSetUp<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#setUp = Promise.resolve();
-    return work().finally(() => (this.#setUp = null));
+    return work().finally(() => {
+      this.#setUp = null;
+      this.#lengthBeforeSetUp = this.history.length;
+    });
+  }
+
+  /** The history as a test would have it. Reads before the set-up lack the data that it writes, such as opening balances. */
+  historySinceSetUp(): History {
+    return this.history.toArray().slice(this.#lengthBeforeSetUp);
   }
 
   /** The thread of the last successful update, whose node is no standby. */

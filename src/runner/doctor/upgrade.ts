@@ -56,7 +56,7 @@ async function changeAll(session: Session, nodes: readonly NodeId[], to: Version
   if (mayRead) {
     const unserved = await session.unservedDuring(() => session.finalReads());
     if (unserved !== null) return failure(unserved);
-    const { valid = true, reason = '' } = objectionTo(run, session.history.toArray()) ?? {};
+    const { valid = true, reason = '' } = objectionTo(run, session.historySinceSetUp()) ?? {};
     if (valid === false) return failure(`the history is invalid after the ${name}: ${reason}`);
     if (valid !== true) return skipped(name, `the checkers could not decide: ${reason}`);
   }
