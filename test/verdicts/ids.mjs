@@ -23,7 +23,8 @@ const routes = {
     return {
       role: index === '0' || bug === 'two-leaders' ? 'leader' : 'follower',
       ...(bug !== 'no-term' && { term: bug === 'term-falls' && polls > 2 ? 1 : 2 }),
-      commit: bug === 'commit-falls' && polls > 2 ? 1 : 2,
+      // It rises again, or this node would also lag behind those whose index has not fallen yet.
+      commit: bug === 'commit-falls' && polls === 3 ? 1 : 2,
     };
   },
 };

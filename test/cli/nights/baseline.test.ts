@@ -11,13 +11,16 @@ import { clew, endIdleHosts } from '../clew.ts';
 import { createProject, readNights } from './project.ts';
 
 const root = temporaryFolder('baseline');
-const fuzz = 'fuzz registers.clew.mjs --nights nights.json --jobs 1 --seeds 1..3 --faults none --allow-known';
+const fuzz = 'fuzz registers.clew.mjs --nights nights.json --jobs 1 --seeds 1..3 --allow-known';
 
 async function projectWithKnownBug(name: string) {
   const project = createProject(join(root, name));
   const { folder, commit, write, git } = project;
-  const night = (build: string, ...flags: readonly string[]) =>
-    clew([...fuzz.split(' '), '--bisect-build', build, ...flags], { XDG_CACHE_HOME: root }, undefined, folder);
+  const night = (build: string, ...flags: readonly string[]) => {
+    const faults = flags.includes('--faults') ? [] : ['--faults', 'none'];
+    const words = [...fuzz.split(' '), ...faults, '--bisect-build', build, ...flags];
+    return clew(words, { XDG_CACHE_HOME: root }, undefined, folder);
+  };
   commit('cache reads', { cachesReads: true });
   write('.git/info/exclude', 'node_modules\n');
   write('node_modules/library/index.js', '');
@@ -89,7 +92,7 @@ it(
   { tags: ['exhaustive'], timeout: 600_000 },
   async () => {
     const { folder, write, edit, commit } = createProject(join(root, 'workspace'));
-    const night = () => clew(fuzz.split(' '), { XDG_CACHE_HOME: root }, undefined, folder);
+    const night = () => clew([...fuzz.split(' '), '--faults', 'none'], { XDG_CACHE_HOME: root }, undefined, folder);
     write('.gitignore', 'store\nnode_modules\nnights.json\n');
     write('library/index.mjs', readFileSync(join(folder, 'registers.mjs'), 'utf8'));
     write('registers.mjs', "export * from 'library/index.mjs';");

@@ -151,9 +151,8 @@ describe.skipIf(!canHaveHosts)('--cluster ssh', () => {
     expect(refused.stderr.split('\n').at(-1)).toMatch(
       /can't do the fault partition here: guest@h1 needs a login as root, or sudo/,
     );
-    expect(
-      (await hosts.clew('test', 'raft', ...guests, '--faults', 'kill', ...briefly, '--time-limit', '10')).exitCode,
-    ).toBe(0);
+    const { exitCode, stderr } = await hosts.clew('test', 'raft', ...guests, '--faults', 'kill', ...briefly);
+    expect(exitCode, stderr).toBe(0);
   });
 
   it('keeps the files of an invalid run', async () => {
