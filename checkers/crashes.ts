@@ -84,9 +84,6 @@ export interface BrokenInvariant {
   readonly subclass?: string;
 }
 
-/** Begins the message of an invariant that has thrown an error, and may have found nothing wrong. */
-export const invariantError = 'the invariant itself failed';
-
 interface InvariantsVerdict extends Verdict {
   /** In the order in which they were broken, each once. */
   readonly broken: readonly BrokenInvariant[];

@@ -92,3 +92,6 @@ export function withoutStack<Made extends Error>(make: () => Made): Made {
     Error.stackTraceLimit = stackTraceLimit;
   }
 }
+
+/** Begins the message of an invariant that has thrown an error, and may have found nothing wrong. */
+export const invariantError = 'the invariant itself failed';

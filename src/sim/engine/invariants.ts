@@ -9,8 +9,7 @@ import type {
   Response,
   ViolationReport,
 } from '../../definitions/protocol.ts';
-import { invariantError } from '../../../checkers/crashes.ts';
-import { messageOf } from '../../core/errors.ts';
+import { invariantError, messageOf } from '../../core/errors.ts';
 import { validSubject, type ViolationSubject } from '../../history/violation-subject.ts';
 import { checkResult } from '../../core/inputs/check.ts';
 import { isInputError } from '../../core/inputs/place.ts';

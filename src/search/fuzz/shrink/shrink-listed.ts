@@ -36,7 +36,7 @@ import { traitorsOf } from '../../../runner/plan/planned-faults.ts';
 import { crashOf } from '../../../runner/watch/crash-record.ts';
 import { withoutFinalState } from '../../../runner/plan/rules.ts';
 import { needsFinalState } from '../../../runner/check/final-state.ts';
-import { invariantError } from '../../../../checkers/crashes.ts';
+import { invariantError } from '../../../core/errors.ts';
 import type { Verdict } from '../../../../checkers/verdict.ts';
 import { crashKind } from '../../../store/crashes.ts';
 import { timeoutsOf } from '../../../runner/plan/timeouts.ts';
