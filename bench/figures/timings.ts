@@ -32,7 +32,7 @@ export const transactions = {
 };
 /** Take a new seed after tuning the explanations on this one. */
 export const violations = {
-  ...benchmarkQuestion('violations --seed 8201', ['--events', '10000', '--rounds', '1', '--only', 'stack']),
+  ...benchmarkQuestion('violations --seed 8202', ['--events', '10000', '--rounds', '1', '--only', 'stack']),
   ...inManual,
 };
 export const installed = benchmarkQuestion('small --installed', ['--rounds', '1']);

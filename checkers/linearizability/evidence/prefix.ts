@@ -13,7 +13,7 @@ import { asItWas, leftOut, ofUnknownOutcome } from '../methods/register/selectio
 import { operationAt, prefixOf, subPart, type Part } from '../part.ts';
 import { unlessOverBudget } from '../step-deadline.ts';
 import { keepsResults, needsResults, restoreResults, withRecordedResults } from './recorded-results.ts';
-import { isLong, trimmedParts } from './trim.ts';
+import { isLong, sinceWrite, trimmedParts } from './trim.ts';
 
 export interface FailingPrefix {
   /** Its length in history positions. The last position is a completion. */
@@ -72,6 +72,9 @@ export function failingPrefix(
     const selected = select?.(positions) ?? null;
     if (selected !== null) return selected;
     const prefix = settledPrefix(model, part, positions);
+    // Without a core, a search has decided the part, and would go through all of it again.
+    const end = known.core === null ? sinceWrite(model, prefix) : null;
+    if (end !== null && unlessOverBudget(() => decidePart(model, end, stop, choice))?.kind === 'invalid') return false;
     const answer = unlessOverBudget(() => decidePart(model, prefix, stop, choice));
     let rows: Int32Array | undefined;
     if (answer?.kind === 'valid') last.valid = () => (rows ??= answer.witness().map((at) => prefix.row[at] as number));

@@ -74,7 +74,8 @@ function inCell(
     }
   }
   const matters = new Set<number>();
-  const queue = [...observations.keys()];
+  // A set, or a value with thousands of producers would be visited once for each compare-and-set that expects it.
+  const queue = new Set(observations.keys());
   const consider = (place: number, seen: Observations): void => {
     if (matters.has(place) || !isRemoved(place)) return;
     const invoked = part.invoked[place] as number;
@@ -86,11 +87,12 @@ function inCell(
       let found = observations.get(value);
       if (found === undefined) observations.set(value, (found = newObservations()));
       found.add(replacedBefore(invoked), returned);
-      queue.push(value);
+      queue.add(value);
     }
   };
   if (!anything.isEmpty()) for (let place = 0; place < part.count; place++) consider(place, anything);
-  for (let value = queue.pop(); value !== undefined; value = queue.pop()) {
+  for (const value of queue) {
+    queue.delete(value);
     const seen = observations.get(value);
     if (seen !== undefined) for (const place of makers[value] ?? []) consider(place, seen);
   }

@@ -87,3 +87,32 @@ function unsettled(
   }
   return kept;
 }
+
+/** So many writes are tried as the start of `sinceWrite`. */
+const startsMax = 32;
+
+/**
+ * The end of a long register's history, from a write that no successful compare-and-set overlaps. Values may repeat. Nothing
+ * after that write depends on the dropped operations, so here too a violation proves one of the whole. Null if there is none.
+ */
+export function sinceWrite(model: CompleteModel<unknown>, part: Part): Part | null {
+  const { count, f, outcome, invoked, returned, columns } = part;
+  const isPlain = part.bounds === undefined && columns.concurrentTies !== true;
+  if (!isLong(part) || !isBundled(model) || model.family !== 'register' || !isPlain) return null;
+  const calls = columns.names.map((name) => registerCalls.of(name));
+  const succeeded = (place: number, call: 'write' | 'cas'): boolean =>
+    outcome[place] === outcomes.ok && calls[f[place] as number] === call;
+  const [margin = 0] = trimming.margins;
+  for (let write = count - 1, writes = 0; write >= 0 && writes < margin + startsMax; write--) {
+    if (!succeeded(write, 'write') || ++writes <= margin) continue;
+    const later = countBelow(invoked, returned[write] as number);
+    const overlapping: number[] = [];
+    for (let place = 0; place < later; place++)
+      if ((returned[place] as number) > (invoked[write] as number)) overlapping.push(place);
+    if (overlapping.some((place) => succeeded(place, 'cas'))) continue;
+    // A read or a failed comparison may have seen a dropped write.
+    const kept = overlapping.filter((place) => succeeded(place, 'write') || outcome[place] === outcomes.info);
+    return subPart(part, [...kept, ...Array.from({ length: count - later }, (_, i) => later + i)]);
+  }
+  return null;
+}

@@ -65,6 +65,13 @@ const cases: readonly Case[] = [
     asked: [10, 11],
   },
   {
+    name: 'a stale read: the write that it read, and not a later compare-and-set to that value which failed',
+    model: register as Model<never>,
+    lines: [...many(100, (i) => did(0, 'write', i)), ...mismatch(2, 5, 17), ...did(1, 'read', null, 17)],
+    best: ['wrote x = 17', 'wrote x = 99', 'read x = 17'],
+    asked: [10, 11],
+  },
+  {
     name: 'a stale read: not by a write that returned later, but may have come before',
     model: register as Model<never>,
     lines: [

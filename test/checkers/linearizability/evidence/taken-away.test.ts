@@ -9,7 +9,7 @@ import { NEVER, outcomes } from '../../../../src/history/columns.ts';
 import { columnsOf } from '../../../../src/history/columns-builder.ts';
 import type { History, Json } from '../../../../src/history/operation.ts';
 import { random } from '../../../../src/core/random.ts';
-import { history, type Line } from '../../build.ts';
+import { did, history, type Line } from '../../build.ts';
 import { randomRegisterHistory } from '../../random-history.ts';
 import { rounds } from '../../rounds.ts';
 import { partsOf } from '../general/trial.ts';
@@ -117,4 +117,17 @@ test('the relevant removed operations of a set are those on the same elements as
   expect(takenAway(part, depends, [3])).toEqual([1, 4]);
   expect(takenAway(part, depends, [0])).toEqual([2]);
   expect(takenAway(part, depends, [5, 1])).toEqual([4]);
+});
+
+test('a chain of compare-and-sets over few values takes a few passes over the producers', () => {
+  const swaps = Array.from({ length: 400 }, (_, i) => did(0, 'cas', [i % 2, 1 - (i % 2)]));
+  const part = onlyPart(
+    register as Model<unknown>,
+    history(...did(0, 'write', 0), ...swaps.flat(), ...did(0, 'read', null, 0)),
+  );
+  const depends = dependence(model, part);
+  let passes = 0;
+  const makers = new Proxy(depends.makers, { get: (all, value) => (passes++, all[Number(value)]) });
+  expect(takenAway(part, { ...depends, makers }, [part.count - 1])).toHaveLength(401);
+  expect(passes).toBeLessThan(10);
 });

@@ -2,14 +2,16 @@
 
 import { afterEach, expect, test } from 'vitest';
 import { failingPrefix, trimmedPrefix } from '../../../../checkers/linearizability/evidence/prefix.ts';
-import { trimming } from '../../../../checkers/linearizability/evidence/trim.ts';
+import { registerHistory } from '../../../../bench/lib/register-histories.ts';
+import { decidePart } from '../../../../checkers/linearizability/decision.ts';
+import { sinceWrite, trimming } from '../../../../checkers/linearizability/evidence/trim.ts';
 import { checkLinearizable } from '../../../../checkers/linearizability/linearizable.ts';
 import { complete, type Model } from '../../../../checkers/models/model.ts';
 import { fifoQueue, stack } from '../../../../checkers/models/queue-and-stack.ts';
 import { register } from '../../../../checkers/models/register.ts';
 import { random } from '../../../../src/core/random.ts';
 import { columnsOf } from '../../../../src/history/columns-builder.ts';
-import type { History } from '../../../../src/history/operation.ts';
+import type { History, Operation } from '../../../../src/history/operation.ts';
 import { history, type Line } from '../../build.ts';
 import { rounds } from '../../rounds.ts';
 import { partsOf } from '../general/trial.ts';
@@ -84,3 +86,29 @@ test.each(Object.entries(kinds))(
     expect(trimmed).toBeGreaterThan(count / 2);
   },
 );
+
+const withCas = (operations: number, seed: number, crashed: number, stale: boolean): History =>
+  registerHistory({ operations, clients: 6, seed, crashed, values: 3, stale }).map(
+    (line) => JSON.parse(line) as Operation,
+  );
+
+test('the end of a valid register with repeated values is valid', () => {
+  Object.assign(trimming, eagerly);
+  const model = complete(register as Model<unknown>);
+  for (let seed = 0; seed < 200; seed++) {
+    const [part] = partsOf(model, columnsOf(withCas(120, seed, seed % 2 === 0 ? 0 : 0.03, false)));
+    const end = part && sinceWrite(model, part);
+    expect([seed, end && decidePart(model, end, () => false)?.kind]).toEqual([seed, 'valid']);
+  }
+});
+
+test('a stale read among repeated values has the same blame with and without trimming, and a confirmed counterexample', () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const [whole, near] = [defaults, eagerly].map((limits) => {
+      Object.assign(trimming, limits);
+      return checkLinearizable(withCas(900, seed, 0, true), register, { timeBudgetMs: 100_000 }).failures[0];
+    });
+    expect({ seed, ...near }).toMatchObject({ seed, invocation: whole?.invocation, prefix: whole?.prefix });
+    expect([seed, near?.shrunk?.minimal, near?.confirmedOn]).toEqual([seed, true, 'shrunk']);
+  }
+});
