@@ -10,6 +10,7 @@ import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { chooseFaults, loadSimulated, systemUnderTestOf } from '../../../src/runner/resolve/extensions.ts';
 import type { DrawnSchedule, RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
+import { searchSeeds } from '../../seeds.ts';
 
 const path = resolve(import.meta.dirname, 'careless.clew.ts');
 
@@ -50,9 +51,14 @@ it('a quiet phase exposes data that expires when idle', async () => {
   expect(await failuresOf('unique-ids', { ...quiet, forMs: 3000 })).toEqual(['unique-ids']);
 });
 
-it('nodes are paused for longer than a lock of 10 s', { tags: ['exhaustive'] }, async () => {
-  const outlast = { kind: 'outlast', plan: { shape: 'pause', seed: 1 }, atMs: 500, forMs: 60_000 };
-  expect(await failuresOf('counter', outlast)).toContain('counter');
+it('nodes are paused for longer than a lock of 10 s', { tags: ['exhaustive'], timeout: 600_000 }, async () => {
+  // Few runs pause the node that holds the lock.
+  const failures = await searchSeeds(
+    { count: 40 },
+    (seed) => failuresOf('counter', { kind: 'outlast', plan: { shape: 'pause', seed }, atMs: 500, forMs: 60_000 }),
+    (found) => found.length > 0,
+  );
+  expect(failures).toContain('counter');
 });
 
 it('a fault may be limited to one host', async () => {
