@@ -29,13 +29,18 @@ export const tables = defineWorkload({
         f === 'create' && outcome === 'ok' ? Math.max(newest, input) : newest,
     }),
   checkers: {
-    'tables-exist': (calls) =>
-      calls
+    'tables-exist'(calls) {
+      const inserts = calls.filter(({ f }) => f === 'insert');
+      const violations = inserts
         .filter(({ error }) => error === 'no such table')
         .map((call) => ({
           call,
           reason: `table ${call.input} did not exist after it was created`,
           others: calls.filter(({ f, input }) => f === 'create' && input === call.input),
-        })),
+        }));
+      if (violations.length > 0) return violations;
+      // Clew tries a checker on wrong results. This one looks for an error, so it says what could have failed it.
+      return { valid: true, passEvidence: { count: inserts.length, unit: 'insert' } };
+    },
   },
 });
