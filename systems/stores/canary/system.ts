@@ -11,8 +11,8 @@ import type { Env, Json, Protocol, Request, RequestId, System } from '../../../s
 
 /** The runs per thousand that drop writes, unless the setting `forgetfulPerMille` overrides it; 0 means none. */
 const defaultPerMille = 10;
-/** The share of writes that such a run drops: enough to show in a short run. */
-const forgottenShare = 0.25;
+/** One write in four, which shows in a short run. The value decides, so that shrinking can remove all other writes. */
+const isForgotten = (value: Json): boolean => Number(value) % 4 === 1;
 
 function canary(env: Env<Json>, perMille: number): Protocol<Json> {
   const keeper = [env.self, ...env.peers].sort()[0] ?? env.self;
@@ -20,7 +20,7 @@ function canary(env: Env<Json>, perMille: number): Protocol<Json> {
   let isForgetful = false;
 
   const write = (key: string, value: Json): void => {
-    if (isForgetful && env.random() < forgottenShare) env.probe('forgot');
+    if (isForgetful && isForgotten(value)) env.probe('forgot');
     else registers.set(key, value);
   };
 
