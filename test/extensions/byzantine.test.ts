@@ -63,8 +63,17 @@ describe('a campaign with Byzantine nodes', () => {
     const run = await simulate(plan, underTest);
     expect((await simulate(plan, underTest)).hash).toBe(run.hash);
 
-    const shrunk = await shrinkListed(run, underTest, 'echoes', { budgetMs: 20_000, onProgress: () => undefined });
-    const { course, nodes } = shrunk.plan;
+    // A single request fails only if the liar happens to answer first, which depends on the seed.
+    const shrunk = await searchSeeds(
+      { first: plan.seed, count: 20 },
+      async (seed) => {
+        const other = await simulate({ ...plan, seed }, underTest);
+        const options = { budgetMs: 20_000, onProgress: () => undefined };
+        return other.failures.length === 0 ? null : shrinkListed(other, underTest, 'echoes', options);
+      },
+      (found) => found?.plan.course.operations.length === 1,
+    );
+    const { course, nodes } = shrunk?.plan ?? {};
     expect(nodes).toHaveLength(4);
     expect(course).toMatchObject({ faults: [{ kind: 'byzantine', traitor: 'liar' }], operations: [{ f: 'say' }] });
   });

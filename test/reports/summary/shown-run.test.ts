@@ -11,14 +11,18 @@ import { renderTimeline } from '../../../reports/timeline/page.ts';
 import { CompactHistory } from '../../../src/history/compact-history.ts';
 import type { Json } from '../../../src/history/operation.ts';
 import { pairs } from '../../../src/history/pairs.ts';
+import { searchSeeds } from '../../seeds.ts';
 import { sampleRun } from '../sample-run.ts';
 import { restart, serverRun } from '../server-run.ts';
 
 describe('a long run', () => {
-  const whole = sampleRun({ stale: true, ratePerS: 20 });
-  const history = new CompactHistory(0);
-  for (const operation of whole.history) history.add(operation);
-  const shown = shownRun({ ...whole, history }, { whole: 100, excerpt: 40 });
+  function longRun(seed: number) {
+    const whole = sampleRun({ seed, stale: true, ratePerS: 20 });
+    const history = new CompactHistory(0);
+    for (const operation of whole.history) history.add(operation);
+    return { whole, history, shown: shownRun({ ...whole, history }, { whole: 100, excerpt: 40 }) };
+  }
+  const { whole, history, shown } = longRun(7);
 
   it('keeps few operations, and the statistics of all', () => {
     expect(shown.history.length).toBeLessThan(whole.history.length / 3);
@@ -31,14 +35,20 @@ describe('a long run', () => {
   });
 
   it('has the report of its whole history, but for the sentence that says what is left out, and the count of recent calls', async () => {
-    const page = await renderReport(shown);
+    // An excerpt can't show a node's earlier errors, or reads long after the violation.
+    const { whole: all, shown: part } = await searchSeeds(
+      { first: 7, count: 40 },
+      longRun,
+      async (run) =>
+        (await renderReport(run.whole)).includes('>0 of its last') &&
+        !(await renderReport(run.shown)).includes('of this excerpt of the run'),
+    );
+    const page = await renderReport(part);
     const sentence = /Counts and charts cover all operations.*around the first violation/;
     expect(page).toMatch(sentence);
     const calls = /(?<=0 of its last )\d+/;
-    expect(page.replace(sentence, 'All of them').replace(calls, '')).toBe(
-      (await renderReport(whole)).replace(calls, ''),
-    );
-    expect(renderJunit(shown)).toBe(renderJunit(whole));
+    expect(page.replace(sentence, 'All of them').replace(calls, '')).toBe((await renderReport(all)).replace(calls, ''));
+    expect(renderJunit(part)).toBe(renderJunit(all));
   });
 
   it('has a timeline around its violation', () => {

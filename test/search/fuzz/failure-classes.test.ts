@@ -8,6 +8,8 @@ import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.t
 import { campaignStatistics } from '../../../src/search/fuzz/check/statistics.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import { smallestFrom } from '../../../src/search/fuzz/shrink/shrink-class.ts';
+import type { SeedResult } from '../../../src/store/seed-results.ts';
+import { searchSeeds } from '../../seeds.ts';
 import { planOf, several } from '../../runner/several/plans.ts';
 
 it.each([
@@ -22,7 +24,9 @@ it.each([
     const fault = { kind, node: 'n1', atMs, untilMs: atMs + 100 };
     const plan = { ...planOf(bugs, 'ping@2000 ping@4000', [fault]), simulator: { os: { syncScope } } };
     const sum = campaignStatistics([]);
-    sum.add(await runSeed(() => plan, 1));
+    // A power cut loses a rename only with some seeds.
+    const hasLoss = (result: SeedResult): boolean => !isNamed || result.syncScope !== undefined;
+    sum.add(await searchSeeds({ count: 20 }, (seed) => runSeed(() => ({ ...plan, seed }), seed), hasLoss));
     const { requested } = await resolveFuzz({ system: several });
     const record = sum.record(requested, { smallest: new Map(), problems: new Map() }, '');
     expect(record.failed).toBe(1);

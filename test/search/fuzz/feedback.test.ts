@@ -7,6 +7,7 @@ import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts';
 import type { SeedResult } from '../../../src/store/seed-results.ts';
+import { searchSeeds } from '../../seeds.ts';
 
 const scheduleOf = ({ course }: RunPlan) => (course.kind === 'drawn' ? course.schedule : []);
 const passed = { failures: [], unknown: null, hash: '', events: 1000, operations: 0, virtualMs: 5000, coverage: {} };
@@ -21,9 +22,9 @@ async function campaign(options: FuzzOptions) {
 }
 
 /** As if each of the first runs had reached something new after a second. */
-async function variationsOf(options: FuzzOptions) {
+async function variationsOf(options: FuzzOptions, runs = 30) {
   const { draw, strategy, proposed } = await campaign(options);
-  for (let seed = 1; seed <= 30; seed++) strategy.observe({ seed, ...passed, milestones: [[seed, 1000, 0]] });
+  for (let seed = 1; seed <= runs; seed++) strategy.observe({ seed, ...passed, milestones: [[seed, 1000, 0]] });
   return { draw, plans: proposed(200) };
 }
 
@@ -77,9 +78,14 @@ describe('feedback', () => {
   });
 
   it('kills no node without durable state if another stays faulty', async () => {
-    const { plans } = await variationsOf({ system: 'viewstamped' });
-    const lasting = plans.filter(({ course }) => course.kind === 'drawn' && course.lasting.length > 0);
-    expect(lasting.length).toBeGreaterThan(0);
+    const lasting = await searchSeeds(
+      { count: 10 },
+      async (round) => {
+        const { plans } = await variationsOf({ system: 'viewstamped' }, 30 * round);
+        return plans.filter(({ course }) => course.kind === 'drawn' && course.lasting.length > 0);
+      },
+      ({ length }) => length > 0,
+    );
     expect(lasting.flatMap(scheduleOf).filter(({ kind }) => kind === 'kill')).toEqual([]);
   });
 

@@ -22,6 +22,8 @@ it.each([1, 2, 3, 4, 5, 12])('each of %i shards gets every profile by its share'
     'fiveNodeStorms',
     'connectedMinorities',
     'stalledSyncs',
+    'interruptions',
+    'fiveNodeInterruptions',
     'mixed',
     'unusualClients',
     'long',

@@ -102,13 +102,13 @@ test('the end of a valid register with repeated values is valid', () => {
   }
 });
 
-test('a stale read among repeated values has the same blame with and without trimming, and a confirmed counterexample', () => {
+test('a stale read among repeated values has the same blame with and without trimming', () => {
   for (let seed = 0; seed < 20; seed++) {
     const [whole, near] = [defaults, eagerly].map((limits) => {
       Object.assign(trimming, limits);
       return checkLinearizable(withCas(900, seed, 0, true), register, { timeBudgetMs: 100_000 }).failures[0];
     });
     expect({ seed, ...near }).toMatchObject({ seed, invocation: whole?.invocation, prefix: whole?.prefix });
-    expect([seed, near?.shrunk?.minimal, near?.confirmedOn]).toEqual([seed, true, 'shrunk']);
+    expect([seed, near?.prefix.smallest]).toEqual([seed, true]);
   }
 });

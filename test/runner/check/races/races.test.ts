@@ -140,9 +140,16 @@ it('an operation that users may not apply to themselves gets a second user', asy
     logIn: { arguments: [resultOf('signUp')], call: (_, user) => user },
     follow: { arguments: [resultOf('signUp'), resultOf('logIn')], call: (_, whom, user) => whom !== user || { refused: 403 } },
   }`;
-  const { history } = await run(await trialPlan({ system: definition('social', operations) }, { count: 1 }));
-  // The first round of retries has succeeded.
-  const follows = history.filter(({ f, type, key }) => f === 'follow' && type === 'ok' && key === 'trial2');
+  const social = definition('social', operations);
+  // A retry draws among both users, so the first one succeeds only with some seeds.
+  const follows = await searchSeeds(
+    { count: 20 },
+    async (seed) => {
+      const { history } = await run(await trialPlan({ system: social }, { count: 1 }, seed));
+      return history.filter(({ f, type, key }) => f === 'follow' && type === 'ok' && key === 'trial2');
+    },
+    ({ length }) => length === 2,
+  );
   expect(follows.map(({ value }) => value)).toMatchObject([{ refused: 403 }, { answer: true }]);
 });
 
