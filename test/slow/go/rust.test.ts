@@ -1,4 +1,4 @@
-/** WebAssembly that is not Go's. `RUSTC` names a compiler that has a target for WASI; Debian's packages are rustc and libstd-rust-dev-wasm32. */
+/** WebAssembly that is not Go's. It needs `rustup target add wasm32-wasip1`. */
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -10,12 +10,8 @@ import { temporaryFolder } from '../../temporary-folder.ts';
 const store = temporaryFolder('rust');
 const bin = join(store, 'ids.wasm');
 
-const isBuilt = (): boolean =>
-  ['wasm32-wasip1', 'wasm32-wasi'].some((target) => {
-    const words = ['--edition=2024', `--target=${target}`, '-o', bin, join(import.meta.dirname, 'ids.rs')];
-    // Debian's library for WASI works only with Debian's compiler, which rustup's may hide.
-    return [process.env['RUSTC'] ?? 'rustc', '/usr/bin/rustc'].some((rustc) => spawnSync(rustc, words).status === 0);
-  });
+const words = ['--edition=2024', '--target=wasm32-wasip1', '-o', bin, join(import.meta.dirname, 'ids.rs')];
+const isBuilt = (): boolean => spawnSync('rustc', words).status === 0;
 
 it('a node in Rust is the same run twice, and its panic is told', async ({ skip }) => {
   if (!isBuilt()) skip('no Rust for WASI is installed');
