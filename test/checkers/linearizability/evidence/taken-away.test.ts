@@ -121,10 +121,7 @@ test('the relevant removed operations of a set are those on the same elements as
 
 test('a chain of compare-and-sets over few values takes a few passes over the producers', () => {
   const swaps = Array.from({ length: 400 }, (_, i) => did(0, 'cas', [i % 2, 1 - (i % 2)]));
-  const part = onlyPart(
-    register as Model<unknown>,
-    history(...did(0, 'write', 0), ...swaps.flat(), ...did(0, 'read', null, 0)),
-  );
+  const part = onlyPart(register, history(...did(0, 'write', 0), ...swaps.flat(), ...did(0, 'read', null, 0)));
   const depends = dependence(model, part);
   let passes = 0;
   const makers = new Proxy(depends.makers, { get: (all, value) => (passes++, all[Number(value)]) });
