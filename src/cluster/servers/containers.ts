@@ -195,6 +195,7 @@ function serverMachine({
   let servers: readonly Server[] | null = null;
   let lastPrograms: readonly Program[] = [];
   const mount = assertionsMount(machines, node);
+  const { folder, ...disk } = machines.diskOf(node);
   const alive = (): readonly Server[] => (servers ?? []).filter(({ container }) => container.runs());
   const each = async (what: (server: Server) => Promise<unknown>): Promise<void> => {
     await Promise.all(alive().map(what));
@@ -220,7 +221,8 @@ function serverMachine({
     host,
     directory,
     ...(remove === undefined ? {} : { empty: () => forget(true), replacePrograms: () => forget(false) }),
-    ...machines.diskOf(node),
+    ...disk,
+    ...(folder === undefined ? {} : { folders: () => [folder] }),
     // Without `volume`, programs run in the folder of their disk, and one that writes nothing there has no data.
     ...(definition.volume === undefined && project === null
       ? {}
@@ -228,7 +230,7 @@ function serverMachine({
     stopGraceMs: project?.stopGraceMsOf(node),
     restartsAfter: (status, restarts) => project?.restartsAfter(node, status, restarts) ?? false,
     ...(mount === null ? {} : { assertions: assertionFiles(mount.source, mount.target) }),
-    files: (root) => nodeFiles(servers?.[0]?.container.handle, volume, machines.diskOf(node).folder, root),
+    files: (root) => nodeFiles(servers?.[0]?.container.handle, volume, folder, root),
     write(given) {
       files = given;
       return Promise.resolve();

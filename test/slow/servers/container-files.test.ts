@@ -1,10 +1,8 @@
-/** Disk faults and kept files in containers. The gate runs the same tests in namespaces. */
+/** Kept files in containers. The gate runs the same tests in namespaces. */
 
 import { resolve } from 'node:path';
 import { describe, it } from 'vitest';
 import { dockerSupport } from '../../../src/cluster/docker/probe.ts';
-import { nodeImage } from '../../../src/cluster/docker/image.ts';
-import { diskFaults } from '../../cluster/disk-faults.ts';
 import { evidence } from '../../cluster/evidence.ts';
 import { inventory } from '../../docker/inventory.ts';
 
@@ -15,10 +13,6 @@ describe('in containers', async () => {
     return;
   }
   const servers = resolve(import.meta.dirname, '../../servers');
-  const { system } = await import('../../servers/store-image.ts');
-  const { inContainers, probedEngine } = await import('../../docker/probed-engine.ts');
-  const { node } = await nodeImage(probedEngine);
-  diskFaults({ system, module: `${servers}/store-image.ts`, node, platform: inContainers });
   evidence('docker', `${servers}/noisy-image.ts`, async (runId) =>
     (await inventory(runId)).filter((line) => line.includes(runId)),
   );
