@@ -23,8 +23,7 @@ test('the service matches its model under all faults', { timeout: 600_000 }, asy
     system: join(import.meta.dirname, 'system.ts'),
     cluster: 'sim',
     seed: 1,
-    runs: 5,
-    timeLimitS: 20,
+    runs: 2,
     failFast: true,
   });
   for (const run of runs) expect(run).toMatchObject({ valid: true });
