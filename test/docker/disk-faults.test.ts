@@ -1,3 +1,5 @@
+/** Faults of disks and damage to files, on a server in a container. */
+
 import { resolve } from 'node:path';
 import { nodeImage } from '../../src/cluster/docker/image.ts';
 import { diskFaults } from '../cluster/disk-faults.ts';
