@@ -28,6 +28,7 @@ import { spectrumModelNamed, spectrumNames } from '../../checkers/spectrum/latti
 import { checkSpectrum, promising, type SpectrumOptions } from '../../checkers/spectrum/spectrum.ts';
 import type { CommittedVersion, KeyAssumption } from '../../checkers/transactions/assumptions.ts';
 import type { ReadAnomaly } from '../../checkers/transactions/levels.ts';
+import { needingEvidence } from '../../checkers/own-checker.ts';
 import { withObjectedLine, runChecker, type Checker, type Valid, type Verdict } from '../../checkers/verdict.ts';
 import { messageOf, unknownName, UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
@@ -250,7 +251,7 @@ export function toPass(
 
 function checkedBy(asked: Checker | DataKindName, given: HistoryColumns) {
   const columns = typeof asked === 'string' ? forDataKind(given, dataKinds[asked]) : given;
-  const checker: Checker = typeof asked === 'string' ? recordingChecker(asked, columns) : asked;
+  const checker: Checker = typeof asked === 'string' ? recordingChecker(asked, columns) : needingEvidence(asked);
   const history = historyWithNodes(columns);
   const open =
     typeof asked === 'string'

@@ -4,7 +4,7 @@ import { listedFindings, type Finding } from '../../checkers/finding.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import type { Model } from '../../checkers/models/model.ts';
 import { boundFieldsOf } from '../../checkers/models/own-model.ts';
-import { copyOf } from '../../checkers/names.ts';
+import { needingEvidence } from '../../checkers/own-checker.ts';
 import { checkWith, notChecked, type Checker, type Verdict } from '../../checkers/verdict.ts';
 import type { Json, Settings } from '../definitions/protocol.ts';
 import { settingsOfWorkload } from '../definitions/workload-client.ts';
@@ -205,8 +205,8 @@ function checkersOf(definition: WorkloadDefinition, base: Workload | null): Work
       ...(named ? [ofOwn(ofModel as Checker)] : []),
       ...Object.entries(checkers).map(([title, checker]) =>
         typeof checker === 'function'
-          ? checkerOfCalls(title, checker, definition, settings)
-          : { ...copyOf(checker), name: title },
+          ? needingEvidence(checkerOfCalls(title, checker, definition, settings))
+          : { ...needingEvidence(checker), name: title },
       ),
     ];
   };

@@ -265,6 +265,14 @@ describe('a history is expected to pass a checker', () => {
     );
   });
 
+  test('and a pass on no observations fails', async () => {
+    const late = { name: 'late', check: () => ({ valid: true, passEvidence: { count: 0, unit: 'timeout' } }) };
+    const message = await messageOf(() => {
+      expect(twice).toPass(late);
+    });
+    expect(message).toContain('it had no timeout to judge');
+  });
+
   test('and an unknown verdict fails with and without not', async () => {
     for (const expectation of [expect(twice), expect(twice).not]) {
       const message = await messageOf(() => {

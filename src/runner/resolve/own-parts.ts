@@ -1,6 +1,7 @@
 /** Loads the user's own workloads, faults and checkers: from modules, and from the definition that holds them. */
 
 import { dirname, resolve } from 'node:path';
+import { needingEvidence } from '../../../checkers/own-checker.ts';
 import type { Checker } from '../../../checkers/verdict.ts';
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import { faultKindsOf, namedFault, sparing, type FaultBearer } from '../../../nemesis/index.ts';
@@ -87,7 +88,7 @@ export function checkFault(value: unknown, system: Bearer, where: string): Fault
 }
 
 export const checkChecker = (value: unknown, where: string): Checker =>
-  checkInput('Checker', value as Checker, { subject: `the checker in ${where}`, isExport: true });
+  needingEvidence(checkInput('Checker', value as Checker, { subject: `the checker in ${where}`, isExport: true }));
 
 /** `module` exports the system. Null if it has no parts of its own. */
 export async function loadOwnParts(system: Definition, module: string): Promise<OwnParts | null> {

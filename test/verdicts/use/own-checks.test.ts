@@ -116,6 +116,26 @@ it('a checker that states its own evidence is not tried', async () => {
   expect(await triedOn(`checkers: [${timing}]`)).toBeUndefined();
 });
 
+const onNothing = `() => ({ valid: true, passEvidence: { count: 0, unit: 'timeout' } })`;
+
+it.each([
+  ['the definition', `checkers: [{ name: 'late', check: ${onNothing} }]`],
+  ['a workload', `workloads: [cell({ checkers: { late: ${onNothing} } })]`],
+  ['a workload, as an object', `workloads: [cell({ checkers: { late: { name: 'late', check: ${onNothing} } } })]`],
+])('a pass on no observations leaves the test unknown, for a checker of %s', async (_whose, fields) => {
+  const { exitCode, lines } = await testStore(folder, fields);
+  expect([exitCode, lines]).toEqual([2, ['checker late: it had no timeout to judge']]);
+});
+
+it('a pass on no observations leaves the verdict on a history file unknown', async () => {
+  const [checker, history] = [join(folder, 'late.mjs'), join(folder, 'late.jsonl')];
+  writeFileSync(checker, `export const checker = { name: 'late', check: ${onNothing} };`);
+  const events = ['invoke', 'ok'].map((type) => JSON.stringify({ process: 0, type, f: 'write', value: 1 }));
+  writeFileSync(history, events.join('\n'));
+  const { code, stdout } = await clewAlone(['check', history, '--checker', checker]);
+  expect([code, stdout]).toEqual([2, expect.stringContaining('no timeout to judge')]);
+});
+
 it('a test whose calls have no results is unknown, since no checker can object to its data', async () => {
   const workload = `cell({
     operations: { write: update() },
