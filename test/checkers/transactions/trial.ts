@@ -45,7 +45,7 @@ export const patternsOf = (['read-committed', 'read-atomic', 'causal'] as const)
   ).map((pattern) => `${model} ${pattern}` as const),
 );
 
-/** Throws for the first history on which a verdict is not that of the definition. */
+/** Judges `count` histories, and more while a rare pattern is missing. Throws for the first wrong verdict. */
 export function judgeTransactions(count: number, purpose: string): Statistics {
   const empty = (): Split => ({ valid: 0, invalid: 0, undecided: 0 });
   const statistics: Statistics = {
@@ -54,7 +54,8 @@ export function judgeTransactions(count: number, purpose: string): Statistics {
     different: 0,
     unknownOutcomes: 0,
   };
-  for (let seed = 0; seed < count; seed++) {
+  const lacksPattern = (): boolean => patternsOf.some((name) => statistics.patterns[name] === undefined);
+  for (let seed = 0; seed < count || (seed < 10 * count && lacksPattern()); seed++) {
     const history = randomTransactions(random(seed, purpose));
     try {
       judge(history, statistics);

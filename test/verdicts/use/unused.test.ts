@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { clew } from '../../cli/clew.ts';
 import { describe, expect, it } from 'vitest';
+import { searchSeeds } from '../../seeds.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { testStore, writeStore } from './definitions.ts';
 
@@ -209,7 +210,13 @@ it("doctor calls a workload's teardown while the nodes still run", async () => {
 describe('nodes', () => {
   const kills = { faults: ['kill:n2'], faultIntervalS: 1, timeLimitS: 5 };
   const toFirst = `sizes: [3], client: ({ nodes }) => ({ ...registerClient(nodes[0]), ...hooks(nodes) })`;
-  const testWith = (hooks: string) => testStore(folder, toFirst.replace('hooks', `(${hooks})`), kills);
+  // The other shapes restart the node too soon for several reads.
+  const testWith = (hooks: string) =>
+    searchSeeds(
+      { count: 20 },
+      (seed) => testStore(folder, toFirst.replace('hooks', `(${hooks})`), { ...kills, seed }),
+      ({ runs }) => readFileSync(join(runs[0]?.directory ?? '', 'history.jsonl'), 'utf8').includes('"shape":"one"'),
+    );
   const ofNodes = (lines: readonly string[]) => lines.filter((line) => line.startsWith('node'));
 
   it('a node whose reads succeed while it is down is listed, and is not said to agree', async () => {

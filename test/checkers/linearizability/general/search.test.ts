@@ -16,8 +16,9 @@ test.each(Object.entries(kinds))(
   'random histories of a %s match brute force, in verdict and final states',
   { tags: ['long'] },
   (_name, kind) => {
-    const { valid, invalid } = trials(kind, rounds(450));
-    expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(450) / 9);
+    const each = rounds(450) / 9;
+    const { valid, invalid } = trials(kind, rounds(450), each);
+    expect(Math.min(valid, invalid)).toBeGreaterThan(each);
   },
 );
 

@@ -158,9 +158,11 @@ function expectFinals(
   expect(some.found()).toHaveLength(1);
 }
 
-/** Runs as many trials of one kind, and says how many histories were valid. */
-export function trials(kind: Kind, count: number): { readonly valid: number; readonly invalid: number } {
-  let valid = 0;
-  for (let seed = 0; seed < count; seed++) if (trial(kind, seed)) valid++;
-  return { valid, invalid: count - valid };
+/** Runs `count` trials of one kind, and up to as many more while either verdict has come at most `each` times. */
+export function trials(kind: Kind, count: number, each = 0): { readonly valid: number; readonly invalid: number } {
+  let [valid, invalid] = [0, 0];
+  for (let seed = 0; seed < (Math.min(valid, invalid) > each ? count : 2 * count); seed++)
+    if (trial(kind, seed)) valid++;
+    else invalid++;
+  return { valid, invalid };
 }

@@ -13,6 +13,7 @@ import { prepareTest } from '../../../../src/runner/run-test.ts';
 import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import { formatPlan } from '../../../../src/store/plan.ts';
 import { planFrom } from '../../../../src/store/read-plan.ts';
+import { searchSeeds } from '../../../seeds.ts';
 import type { Shape } from '../../../servers/switches/definition.ts';
 import { temporaryFolder } from '../../../temporary-folder.ts';
 import { writeDefinition } from '../../../verdicts/run-cell.ts';
@@ -51,10 +52,10 @@ it('a key that stays locked at one node is read before it is retried, and the fa
   const { outcome, replay } = await run(define("f !== 'read' && key === 'k1' && node.index === 2 && age > 500"), {
     rate: 40,
   });
-  const { failures, verdicts, history } = outcome;
+  const { failures, verdicts, history, load } = outcome;
   expect(failures[0]?.reason).toMatch(/^"write" is not served at n3 for the key k1/);
   expect(verdicts['operations-served']?.advice).toContain('"recoversWithinS: 2"');
-  const ofKey = history.filter(({ key, type, time }) => key === 'k1' && type === 'invoke' && time > 4e9);
+  const ofKey = history.filter(({ key, type, time }) => key === 'k1' && type === 'invoke' && time >= load.endMs * 1e6);
   expect(ofKey[0]?.f).toBe('read');
   expect((await replay()).failures.map(classOf)).toEqual(failures.map(classOf));
 });
@@ -108,9 +109,21 @@ it.each([
   ['the fault of a scenario', undefined],
 ])('%s meets updates in flight, whose keys get no later update', async (_, faultIntervalS) => {
   const options = { faults: ['pause'], timeLimitS: 8, rate: 2, faultIntervalS };
-  const { history } = (await run(define('false'), options, { mix: { reads: 0 } })).outcome;
-  const began = history.findIndex(({ f, type }) => f === 'start-pause' && type === 'info');
-  const updates = history.filter(({ type, f }) => type === 'invoke' && f === 'write');
+  const system = define('false');
+  const pauseIn = (events: Outcome['history']) =>
+    events.findIndex(({ f, type }) => f === 'start-pause' && type === 'info');
+  // A fault waits for updates only if one has succeeded in the second before it.
+  const history = await searchSeeds(
+    { count: 20 },
+    async (seed) => (await run(system, { ...options, seed }, { mix: { reads: 0 } })).outcome.history,
+    (events) =>
+      events.some(({ type, f, time }) => {
+        const agoMs = ((events[pauseIn(events)]?.time ?? 0) - time) / 1e6;
+        return type === 'ok' && f !== 'read' && agoMs > 350 && agoMs < 950;
+      }),
+  );
+  const began = pauseIn(history);
+  const updates = history.filter(({ type, f }) => type === 'invoke' && ['write', 'cas'].includes(f));
   const last = updates.findLast(({ index }) => index < began);
   expect((history[began]?.time ?? 0) - (last?.time ?? 0)).toBeLessThan(20e6);
   const healed = history.findIndex(({ f }) => f === 'heal');
